@@ -117,11 +117,20 @@ func TestAPICanDoWhatAClerkCan(t *testing.T) {
 			covered[name] = true
 		}
 	}
+	checked := 0
 	for _, dir := range []string{"../desk/drawers", "../desk/sending", "../desk/reports"} {
 		inspect(t, dir, func(n ast.Node) {
-			if f, ok := n.(*ast.FuncDecl); ok && f.Name.IsExported() && browser[f.Name.Name] && !covered[f.Name.Name] {
+			f, ok := n.(*ast.FuncDecl)
+			if !ok || !f.Name.IsExported() || !browser[f.Name.Name] {
+				return
+			}
+			checked++
+			if !covered[f.Name.Name] {
 				t.Errorf("the web client calls %s, but no API operation does; add one, or give the reason in onlyInBrowser", f.Name)
 			}
 		})
+	}
+	if checked < 50 {
+		t.Errorf("found %d methods that the web client calls, want at least 50: the scan is broken", checked)
 	}
 }

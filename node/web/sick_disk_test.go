@@ -24,10 +24,12 @@ func TestSickDiskIsShown(t *testing.T) {
 
 // static/roam.js moves a page at this status.
 func TestProbeOfSickDisk(t *testing.T) {
-	s, w := Server{cfg: Config{Sheds: func() bool { return true }}}, httptest.NewRecorder()
-	s.serveProbe(w, httptest.NewRequest(http.MethodGet, probePath, nil))
-	if w.Code != 507 {
-		t.Errorf("status %d", w.Code)
+	for sick, want := range map[bool]int{true: 507, false: 204} {
+		s, w := Server{cfg: Config{Sheds: func() bool { return sick }}}, httptest.NewRecorder()
+		s.serveProbe(w, httptest.NewRequest(http.MethodGet, probePath, nil))
+		if w.Code != want {
+			t.Errorf("sick disk %t: status %d, want %d", sick, w.Code, want)
+		}
 	}
 }
 

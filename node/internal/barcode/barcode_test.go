@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/makiuchi-d/gozxing/oned"
+
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -215,13 +217,23 @@ func TestPanicIsLoggedOnce(t *testing.T) {
 }
 
 func TestUnevenBarsAreNotDecoded(t *testing.T) {
-	var edges []int
+	var even, uneven []int
 	for i := range 50 { // suits both formats
-		edges = append(edges, i*i)
+		even, uneven = append(even, 2*i), append(uneven, i*i)
 	}
-	l := linearScanner{sheet: &sheet{log: slog.Default()}}
-	l.decode(edges)
-	if l.attempts > 0 {
-		t.Errorf("%d attempts", l.attempts)
+	attempts := func(edges []int) int {
+		l := linearScanner{
+			sheet:   &sheet{log: slog.Default()},
+			code128: oned.NewCode128Reader().(oned.RowDecoder),
+			code39:  oned.NewCode39Reader().(oned.RowDecoder),
+		}
+		l.decode(edges)
+		return l.attempts
+	}
+	if got := attempts(even); got != 2 {
+		t.Errorf("even bars: %d attempts, want one for each of the 2 formats", got)
+	}
+	if got := attempts(uneven); got != 0 {
+		t.Errorf("uneven bars: %d attempts, want 0", got)
 	}
 }

@@ -12,7 +12,11 @@ import (
 // and retention. The oracle does not predict whose turn it is afterwards, as that of TestModelTasks does. It
 // requires somebodysTurn until a Done has ended a task.
 func (w *world) actOnTask(s step) {
-	h := w.findFax(s)
+	find, finishes := w.findFax, s.how%2 == 1
+	if finishes {
+		find = w.findHanded
+	}
+	h := find(s)
 	if h == nil {
 		return
 	}
@@ -31,17 +35,17 @@ func (w *world) actOnTask(s step) {
 
 	r := fax.TaskRequest{Fax: h.fax.ID, Action: fax.ActionSend, List: fax.ListVisible, Version: work.Version, Confirm: true}
 	switch {
-	case s.how%3 == 0 && work.Can(fax.ActionTake) && p != admin:
-		r.Action = fax.ActionTake
-	case s.how%3 == 1 && work.Can(fax.ActionDone), work.DoneReturns:
+	case finishes && work.Can(fax.ActionDone):
 		r.Action = fax.ActionDone
+	case s.how%4 == 0 && work.Can(fax.ActionTake) && p != admin:
+		r.Action = fax.ActionTake
 	}
 	what, receiver := fmt.Sprintf("presses %s on the task of %s", r.Action, h.name), p
 	if r.Action == fax.ActionSend {
 		receiver = pick(h.view.people, s.who+s.how)
 		what, r.Accounts = fmt.Sprintf("sends the task of %s to %v", h.name, receiver), []string{receiver.name}
 	}
-	if s.who%2 == 0 {
+	if s.who%3 != 0 {
 		what, r.Text = what+" with a comment", h.newComment()
 	}
 	c := h.user.act(what, func(ctx context.Context) error { return visit.Act(ctx, r) })
@@ -58,6 +62,30 @@ func (w *world) actOnTask(s step) {
 		h.noteHolder(c, receiver)
 	}
 	h.noteTaskMoved(c)
+}
+
+// findHanded is like findFax, but prefers the newest fax that was handed over and that nobody has closed, and the
+// colleague who got it last. By chance alone, hardly any question would be answered.
+func (w *world) findHanded(s step) *handle {
+	v := w.lookAround(s)
+	if v == nil {
+		return nil
+	}
+	for _, f := range slices.Backward(v.received) {
+		a := w.arrivalOf(&f)
+		if a == nil || a.closed || len(a.handovers) == 0 {
+			continue
+		}
+		colleague := recent(a.handovers, 0).to
+		if !slices.Contains(v.holdersOf(&f), colleague) {
+			continue
+		}
+		u := v.as(colleague)
+		if u != nil {
+			return &handle{arrival: a, view: v, fax: f, user: u}
+		}
+	}
+	return w.findFax(s)
 }
 
 // isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.

@@ -62,6 +62,30 @@ func (w *world) actOnTask(s step) {
 		h.noteHolder(c, receiver)
 	}
 	h.noteTaskMoved(c)
+	if c.sure && c.informed && !h.closed && len(h.deleted.all) == 0 {
+		h.checkTurn()
+	}
+}
+
+// checkTurn checks somebodysTurn at once, because a later step might return a lost task before the story ends.
+// It checks nothing if the node fails to respond.
+func (h *handle) checkTurn() {
+	w := h.view.w
+	isFax := func(item fax.Item) bool { return item.Received.ID == h.fax.ID }
+	for _, p := range slices.Concat([]*person{admin}, h.view.people) {
+		u, err := w.login(p, h.view.host)
+		if fax.KindOf(err) == fax.BadLogin { // the account is blocked
+			continue
+		}
+		if err != nil {
+			return
+		}
+		inbox, err := u.SearchFaxes(w.within(), fax.Query{ToDo: true, Drawer: fax.Received})
+		if err != nil || slices.ContainsFunc(inbox, isFax) {
+			return
+		}
+	}
+	w.fault(somebodysTurn, "nobody has closed %s, but it is in no inbox at %s", h.name, h.view.host.name)
 }
 
 // findHanded is like findFax, but prefers the newest fax that was handed over and that nobody has closed, and the

@@ -276,9 +276,6 @@ func (in *inspection) checkAlarms(patterns []string) {
 				}
 				text := fmt.Sprintf("%s %s: %s", a.Kind, a.Name(), a.Text)
 				matches := func(pattern string) bool { return regexp.MustCompile(pattern).MatchString(text) }
-				if s == in.cut && s != &in.dataCentre && a.Name() == s.server.name+"/test-mail" {
-					continue // the island cannot reach the mail server, but notices only if it has mail to send
-				}
 				former := slices.ContainsFunc(in.formerAlarms, matches)
 				if !slices.ContainsFunc(patterns, matches) && !(a.Count > 1 && former) {
 					in.differs("%s has the alarm %s", s.server.name, text)

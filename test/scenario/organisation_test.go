@@ -228,7 +228,7 @@ func (o *organisation) changeTrunkPassword(t *testing.T) {
 const pbxUnreachable = `^line .*SIP server 192.0.2.10:5060 .*cannot be reached`
 
 func (o *organisation) cutHeadOffice(t *testing.T) {
-	o.cutAndRepair(t, &o.headOffice, pbxUnreachable, "^storage north: .*does not respond")
+	o.cutAndRepair(t, &o.headOffice, pbxUnreachable, "^storage north: .*does not respond", "^gateway north/test-mail: ")
 }
 
 func (o *organisation) cutDataCentre(t *testing.T) {
@@ -237,10 +237,11 @@ func (o *organisation) cutDataCentre(t *testing.T) {
 }
 
 func (o *organisation) cutBranch(t *testing.T) {
-	o.cutAndRepair(t, &o.branch, pbxUnreachable, "^storage south: .*does not respond")
+	o.cutAndRepair(t, &o.branch, pbxUnreachable, "^storage south: .*does not respond", "^gateway south/test-mail: ")
 }
 
-// cutAndRepair drops all packets between a site and the others, until the alarms are raised.
+// cutAndRepair drops all packets between a site and the others, until the alarms are raised. A site with a
+// trunk receives a fax meanwhile, and so has a mail to send.
 func (o *organisation) cutAndRepair(t *testing.T, s *site, alarms ...string) {
 	var others []string
 	for _, other := range o.sites() {

@@ -44,6 +44,7 @@ type testCluster struct {
 	keeping  time.Duration           // delay of Keep after the ledger has the command
 	behind   []ledger.Command        // committed but not applied here yet
 	before   func(ledger.Command)    // called before each command is committed
+	log      [][]byte                // the applied commands
 	legacy   bool                    // the ledger keeps the rules of release 0.7 or older; see legacyCommand
 }
 
@@ -71,6 +72,7 @@ func (w *testCluster) proposeLocked(c ledger.Command) (ledger.Result, error) {
 		return ledger.Result{}, err
 	}
 	w.index++
+	w.log = append(w.log, data)
 	r, err := w.ledger.ApplyBatch([]ledger.Entry{{Index: w.index, Data: data}})
 	if err != nil {
 		return ledger.Result{}, err

@@ -1,7 +1,7 @@
 package desk
 
 import (
-	"os"
+	"log"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
@@ -15,5 +15,8 @@ func TestMain(m *testing.M) {
 	reports.Most.Faxes, reports.Most.Rows, reports.Most.AtOnce = 4, 3, 2
 	ground.Roomy()
 	ground.InMemory()
-	os.Exit(m.Run())
+	m.Run()
+	if err := writeRecordedLogs(); err != nil {
+		log.Fatal(err)
+	}
 }

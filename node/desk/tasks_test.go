@@ -52,6 +52,7 @@ func newTeam(t *testing.T) *team {
 	doc.Pages = 3
 	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "batch", Node: "north", At: now(), Fax: doc, Departments: []string{"ward"}}})
 	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "both", Node: "north", At: now(), Departments: []string{"ward", "lab"}}})
+	t.Cleanup(w.recordLog)
 	return &team{ward: w, open: "ours", pages: map[string]string{}}
 }
 

@@ -99,6 +99,9 @@ func (s scratchCluster) Propose(_ context.Context, c ledger.Command) (ledger.Res
 	if err := s.scratch.View.RequireCommand(c, fax.Unavailable); err != nil {
 		return ledger.Result{}, err
 	}
+	if _, err := ledger.Encode(c); err != nil { // c is too large
+		return ledger.Result{}, err
+	}
 	return s.scratch.Execute(c)
 }
 

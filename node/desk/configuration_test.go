@@ -141,6 +141,18 @@ func TestInvalidConfigurationChangesNothing(t *testing.T) {
 	}
 }
 
+func TestDryRunRefusesTooLargeChange(t *testing.T) {
+	var choices []string
+	for i := range 200 {
+		choices = append(choices, fmt.Sprintf("c%0199d", i))
+	}
+	file := "destinations:\n- {name: a, kind: mail, address: a@example.org, everybody: true, fields: [{name: Kind, choices: [" + strings.Join(choices, ", ") + "]}]}"
+	_, err := newConfigured(t).visit.PreviewConfiguration(t.Context(), []byte(file), false)
+	if err == nil || !strings.Contains(err.Error(), "line 2: ") || !strings.Contains(err.Error(), "too large") {
+		t.Errorf("got %v, want line 2 and too large", err)
+	}
+}
+
 func TestConfigurationCountsExpiredFaxes(t *testing.T) {
 	w := newConfigured(t)
 	old := incomplete("old")

@@ -265,6 +265,15 @@ func (d *Desk) refusedWithin(recorded *budget.Budget, account, remote, why strin
 		Detail: fmt.Sprintf("from %s: %s", remote, why), Values: clientValues(remote)})
 }
 
+// staleRefusal returns the error for a login that needs an up-to-date ledger. That is onIsland only if the
+// node has lost its quorum, and not while it catches up or the leader is busy.
+func (d *Desk) staleRefusal(onIsland error) error {
+	if d.alone() {
+		return onIsland
+	}
+	return fax.Errorf(fax.Unavailable, "node %s cannot confirm that its accounts are up to date; retry later or use another node", d.office.Node)
+}
+
 // clientValues returns the values of an activity entry about the client at an address and port. It returns nil
 // if there is no address.
 func clientValues(remote string) *fax.ActivityValues {

@@ -128,7 +128,7 @@ func (d *Desk) verifyCode(ctx context.Context, l fax.Login, a fax.Account, noQuo
 			return nil, err
 		}
 		if isRecovery || !agreed.TOTPWithoutQuorum.In(stored) {
-			return nil, errCodeOnIsland
+			return nil, d.staleRefusal(errCodeOnIsland)
 		}
 		return nil, d.islandCodes.use(a.Name, factor, l.Code, time.Now())
 	case isRecovery && !slices.Contains(factor.Recovery, hash):

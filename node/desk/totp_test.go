@@ -238,6 +238,19 @@ func TestCodesWithoutQuorum(t *testing.T) {
 	})
 }
 
+// The ledger cannot be brought up to date, but the node is no island.
+func TestStaleLedgerIsNoLostQuorum(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, w := setUp(t)
+		secret, _ := enableTOTP(t, d)
+		w.cut(true)
+		err := loginWithCode(d, secret.Code(time.Now()))
+		if fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "cannot confirm that its accounts are up to date") {
+			t.Errorf("the login returns %v, want unavailable without a claim about the quorum", err)
+		}
+	})
+}
+
 func TestReplaceAndRemoveSecondFactor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := setUp(t)

@@ -30,7 +30,8 @@ func (d *Desk) isNewVisitor(l fax.Login) (bool, error) {
 // account, and the losing login must have the same password.
 func (d *Desk) newVisitor(ctx context.Context, sessionID string, l fax.Login, ledgerUpToDate bool) (a fax.Account, logIndex uint64, err error) {
 	if !ledgerUpToDate || d.sessions.presence.Alone() {
-		return a, 0, fax.Errorf(fax.Unavailable, "there is no account %q, and node %s cannot accept new visitors while it has no quorum; retry later or use another node", l.Account, d.office.Node)
+		onIsland := fax.Errorf(fax.Unavailable, "there is no account %q, and node %s cannot accept new visitors while it has no quorum; retry later or use another node", l.Account, d.office.Node)
+		return a, 0, d.staleRefusal(onIsland)
 	}
 	if err := d.limit(l).Check(); err != nil {
 		return a, 0, err

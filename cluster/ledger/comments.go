@@ -17,7 +17,12 @@ type CommentFax struct {
 	Node    string      `msgpack:"d"`
 
 	inTask bool // the comment belongs to an ActOnTask, which decides where the fax goes
+	isNote bool // that ActOnTask does not move the fax
 }
+
+// maxCommentsWithAnswers replaces fax.MaxComments for an answer, so that a long discussion cannot keep a
+// fax with somebody who was asked.
+const maxCommentsWithAnswers = fax.MaxComments + 50
 
 // PutComment is like CommentFax, but keeps the text out of the activity record. It notifies
 // an earlier commenter only if the Still field lists that account.
@@ -71,7 +76,7 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 			told = append(told, r.Account)
 		}
 	}
-	if n >= fax.MaxComments {
+	if n >= maxCommentsWithAnswers || n >= fax.MaxComments && !c.isAnswer(d) {
 		return fax.Errorf(fax.TooLarge, "there are %d comments on the fax %s already, which is the limit", n, c.Fax)
 	}
 	author := d.actor(c.Account)
@@ -90,6 +95,16 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 		}
 	}
 	return nil
+}
+
+// isAnswer reports whether the author holds a question about the fax, and c is more than a note.
+func (c CommentFax) isAnswer(d *delta) bool {
+	f := load[receivedRecord](d, inReceived, c.Fax)
+	if f == nil || c.isNote || !d.usesRevision9() {
+		return false
+	}
+	v := d.viewOf(f, Worker{Account: c.Account})
+	return len(v.questionsTo(v.mine...)) > 0
 }
 
 // moveFax applies a plain comment to the tasks. It is a reply only from somebody who was asked.
@@ -150,7 +165,7 @@ func (l *Ledger) Commenters(id string) (accounts []string, err error) {
 		if !ok {
 			return errNotFound("fax", id)
 		}
-		records, err := scan[commentRecord](st, inComments, p.ref+"\x00", fax.MaxComments)
+		records, err := scan[commentRecord](st, inComments, p.ref+"\x00", maxCommentsWithAnswers)
 		for _, r := range records {
 			if d.owner(r.Account.Name).is(r.Account) && !fax.Names(accounts, r.Account.Name) {
 				accounts = append(accounts, r.Account.Name)
@@ -189,7 +204,7 @@ func (l *Ledger) CommentsOn(item fax.Item) (comments []fax.Comment, err error) {
 }
 
 func commentsOn(st state, ref string) (comments []fax.Comment, err error) {
-	records, err := scan[commentRecord](st, inComments, ref+"\x00", fax.MaxComments)
+	records, err := scan[commentRecord](st, inComments, ref+"\x00", maxCommentsWithAnswers)
 	for _, r := range records {
 		comments = append(comments, r.Comment)
 	}

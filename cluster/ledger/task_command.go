@@ -108,7 +108,14 @@ func (x *taskAction) addComment() error {
 		return nil
 	}
 	comment := fax.Comment{ID: x.ID, By: x.By, At: x.At, Text: x.Text}
-	c := CommentFax{Fax: x.Fax, Comment: comment, Account: x.Worker.Account, Node: x.Node, inTask: true}
+	c := CommentFax{
+		Fax:     x.Fax,
+		Comment: comment,
+		Account: x.Worker.Account,
+		Node:    x.Node,
+		inTask:  true,
+		isNote:  x.Action == fax.ActionNote,
+	}
 	if _, err := (PutComment{CommentFax: c, Still: x.Still}).apply(x.d); err != nil {
 		return err
 	}

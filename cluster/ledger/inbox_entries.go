@@ -89,6 +89,11 @@ func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entri
 	turns := filter(a.receivedTurns(f), func(t turnMark) bool { return !containsOwner(g.away, t.Owner) })
 	due := slices.Clip(turns)
 	for _, t := range turns {
+		for _, team := range g.turns {
+			if team.Filing != "" && g.turn(t.Owner) == nil && f.cameBack(t.Owner, team.Owner) { // t is a copy of that task
+				t.Filing = team.Filing
+			}
+		}
 		e := common.in(t.Owner, dueSection, t)
 		if member := a.answerer(t); member.isPerson() {
 			e.answerer = member.prefix()
@@ -108,7 +113,8 @@ func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entri
 		own := filter(f.recipients(), func(person owner) bool {
 			return f.actsFor(o, person) && a.canAct(f, o) || a.standIn(f, person).is(o) && a.canAct(f, person)
 		})
-		tasks := filter(g.tasksBelow(own...), func(t turnMark) bool { return !containsOwner(own, t.Owner) })
+		askers := filter(own, func(person owner) bool { return !f.isDeputy(person.Name) }) // a leaver may have f again as a deputy
+		tasks := filter(g.tasksBelow(askers...), func(t turnMark) bool { return !containsOwner(own, t.Owner) })
 		if len(tasks) > 0 {
 			e := common.in(o, waitingSection, tasks[0])
 			e.holders = namesOf(cabinetsOf(tasks))

@@ -145,6 +145,10 @@ func neededFor(c Command) int {
 	switch c := c.(type) {
 	case FinishUpgrade:
 		need(max(Revision8, c.Level), c.Level != 0)
+	case WithdrawFax:
+		need(Revision9, c.Release)
+	case RecallFax:
+		need(Revision9, c.Release)
 	case Import:
 		for _, data := range c.Commands {
 			needs = max(needs, neededForImport(data))

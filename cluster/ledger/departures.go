@@ -57,7 +57,11 @@ func (d *delta) returnOpenFaxes(person owner, s stamp) {
 		if len(departments) > 0 {
 			d.returnFax(f, person, departments, s)
 		}
-		return len(departments) > 0
+		unsucceeded := len(f.Successors) > 0 && f.markOf(person).Turn.By != "" && d.usesRevision9()
+		if unsucceeded { // a colleague has given the person a task, which the successors of others do not take over
+			f.Successors = nil
+		}
+		return len(departments) > 0 || unsucceeded
 	})
 }
 

@@ -112,15 +112,22 @@ func (g *taskGraph) bring(t turnMark, s stamp) (people []owner) {
 		g.d.storeMoved(g.f, before)
 		people = g.d.present(g.f, admitted, s)
 	}
-	for _, r := range g.d.existingDepartments([]owner{t.Owner}) {
-		for _, m := range r.People {
-			people = append(people, m.Account)
-		}
-	}
-	people = filter(people, func(o owner) bool { return o.Name != s.by })
+	people = filter(append(people, g.d.membersOf(t.Owner)...), func(o owner) bool { return o.Name != s.by })
 	g.d.markUnread(g.f, people)
 	g.give(t)
 	return people
+}
+
+// membersOf returns the distinct members of those cabinets that are departments.
+func (d *delta) membersOf(cabinets ...owner) (members []owner) {
+	for _, r := range d.existingDepartments(cabinets) {
+		var accounts []owner
+		for _, m := range r.People {
+			accounts = append(accounts, m.Account)
+		}
+		members = union(members, accounts)
+	}
+	return members
 }
 
 // finishMove stores the graph after a move. Any of the former homes that has lost its task gets it back.
@@ -234,6 +241,11 @@ func (x receivedAction) giveBack() error {
 	if len(mine) == 0 || !v.work(x.timeline, x.At).Can(fax.ActionRelease) {
 		return errNoTask(v.tasks(x.At))
 	}
+	withdraw := WithdrawFax{ID: x.Fax, Accounts: []string{v.self.Name}, Reopen: true, By: x.By, Node: x.Node, At: x.At}
+	if len(v.returnsOf(v.linksTo(v.mine...))) == 0 && containsOwner(mine, v.self) && x.d.usesRevision9() { // nobody waits for the task
+		withdraw.Release = true
+		return x.include(withdraw)
+	}
 	for _, l := range v.linksTo(mine...) {
 		if l.taken() && v.has(l.from) && v.turn(l.from) == nil { // it is again as it was before
 			t := *v.turn(l.to)
@@ -250,7 +262,7 @@ func (x receivedAction) giveBack() error {
 		x.record("")
 		return nil
 	}
-	return x.include(WithdrawFax{ID: x.Fax, Accounts: []string{v.self.Name}, Reopen: true, By: x.By, Node: x.Node, At: x.At})
+	return x.include(withdraw)
 }
 
 // discard marks the fax as junk or deletes it. Somebody who was asked does so only for the own cabinet.

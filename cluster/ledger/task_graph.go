@@ -236,16 +236,22 @@ const (
 func (g *taskGraph) store() {
 	f, before := g.f, g.f.location()
 	var marks []turnMark
+	abandoned := g.turn(owner{}) != nil && g.d.usesRevision9() // that task would end if the absent recipients' cabinets closed
 	for _, o := range f.recipients() {
 		open := slices.ContainsFunc(f.recipients(), func(holder owner) bool { return f.actsFor(o, holder) && g.isOpen(holder) })
 		returned := slices.ContainsFunc(g.questionsTo(o), func(l taskLink) bool { return g.has(l.from) })
-		if g.keeps(o) || g.turn(o) != nil || g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew || f.isDeputy(o.Name)) {
+		relieved := g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew || f.isDeputy(o.Name))
+		if g.keeps(o) || g.turn(o) != nil || relieved && !abandoned {
 			g.d.setTray(f, o, trayState{Done: !open})
 		}
 		if returned && g.absent(o) { // its cabinet is closed, but the work is not done
 			f.Successors = filter(f.Successors, func(s owner) bool { return !s.is(o) })
 		}
 		marks = append(marks, g.markFor(o))
+	}
+	isHome := func(o owner) bool { return len(g.linksTo(o)) == 0 && !containsOwner(f.Successors, o) }
+	if slices.ContainsFunc(g.given, isHome) && g.d.usesRevision9() { // its new task has no successor
+		f.Successors = nil
 	}
 	slices.SortStableFunc(marks, func(a, b turnMark) int { return a.Step - b.Step })
 	if t := g.turn(owner{}); t != nil {

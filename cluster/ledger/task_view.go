@@ -114,7 +114,7 @@ func (g *taskGraph) returnsOf(links []taskLink) (tasks []turnMark) {
 			tasks = append(tasks, turnMark{Owner: l.from})
 		case len(above) > 0:
 			queue = append(queue, filter(above, func(up taskLink) bool { return !slices.Contains(queue, up) })...)
-		case l.from == owner{} && g.seesAll(l.asker):
+		case l.from == owner{} && (g.seesAll(l.asker) || g.has(l.asker) && g.d.usesRevision9()):
 			tasks = append(tasks, turnMark{Owner: l.asker})
 		default:
 			if containsOwner(g.f.recipients(), l.from) { // the home gets the answer once somebody works there

@@ -18,6 +18,8 @@ type WithdrawFax struct {
 	At          fax.Millis `msgpack:"t"`
 	// Reopen reopens the fax in the list of everybody's faxes if no recipient is left.
 	Reopen bool `msgpack:"ro,omitempty"`
+	// Release means that the only account gives the fax back, so that unfinished work goes on. It needs Revision9.
+	Release bool `msgpack:"rl,omitempty"`
 }
 
 func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
@@ -40,6 +42,10 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		}
 		gone = append(gone, owner{f.Assigned[i], f.Born[i]})
 	}
+	var reopened []owner
+	if c.Release && len(gone) == 1 {
+		reopened = d.reopenReleased(f, gone[0], c.At)
+	}
 	gone = d.unassign(f, gone...)
 	for _, name := range c.Departments {
 		i := f.departmentIndex(name, c.Reopen) // commands with Reopen are newer than any released log
@@ -54,7 +60,43 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	d.record(stamp{c.By, c.Node, c.At}.entry("withdraw", f.ID, "from "+list(c.Accounts)+ofDepartments(c.Departments)), gone...)
 	d.log(before.ref, timelineEntry{Action: fax.ActionWithdraw, By: c.By, At: c.At, To: recipientLabels(c.Accounts, c.Departments)})
 	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
+	people := union(filter(reopened, owner.isPerson), d.membersOf(reopened...))
+	people = filter(people, func(o owner) bool { return !containsOwner(gone, o) })
+	d.markUnread(f, people)
+	for _, o := range people {
+		d.notify(o, f.event(fax.EventAssigned, c.Node, c.At))
+	}
 	return nil, nil
+}
+
+// reopenReleased opens f again where it came from, if a person gives back a task and the fax is closed there.
+// It returns those cabinets. The caller must store f.
+func (d *delta) reopenReleased(f *receivedRecord, person owner, at fax.Millis) (origins []owner) {
+	g := d.attendance().graphOf(f)
+	if g.turn(person) == nil {
+		return nil
+	}
+	f.Successors = nil // if the origins are absent, the fax is unassigned again
+	others := filter(f.recipients(), func(o owner) bool { return !f.actsFor(o, person) })
+	for _, l := range g.linksTo(person) {
+		origins = union(origins, filter(others, l.from.is))
+	}
+	if len(origins) == 0 {
+		for _, r := range d.returnsTo(f, person) {
+			origins = append(origins, r.owner())
+		}
+	}
+	if len(origins) == 0 {
+		origins = others
+	}
+	if len(origins) == 0 || slices.ContainsFunc(origins, func(o owner) bool { return f.stateIn(o) == trayState{} }) {
+		return nil
+	}
+	for _, o := range origins {
+		d.setTray(f, o, trayState{})
+	}
+	d.startTurn(f, fax.Turn{At: at, Reason: fax.TurnReturned, By: person.Name}, origins...)
+	return origins
 }
 
 // departmentIndex returns the index of a department in f.Departments, or -1. Removed departments

@@ -105,6 +105,7 @@ func TestFilingStories(t *testing.T) {
 		asked     = "doctor (clerk) (other)"
 		sent      = "clerk file records"
 		filed     = sent + ", records confirms"
+		abandoned = "open private, clerk done, clerk send tech, tech blocked, cli clerk done"
 	)
 	for _, c := range []struct{ story, want string }{
 		// Outcomes
@@ -151,6 +152,7 @@ func TestFilingStories(t *testing.T) {
 		{"clerk send doctor, doctor reply+, clerk done, doctor file records, records confirms", ""},
 		{"clerk send doctor, doctor away locum, locum file records, records confirms", ""},
 		{"clerk send other, other reply+, other file records, records confirms", "clerk (other)"},
+		{"other send tech, cli tech comment, other file records, other reopen", "tech " + waiting},
 		{"other take, " + filed, "other (clerk)"},
 		{"open shared, " + filed + ", tech file records !duplicate", "tech"},
 		{"open private, " + sent, "(clerk)"},
@@ -162,6 +164,13 @@ func TestFilingStories(t *testing.T) {
 		{"open unsorted, reader done, reader file records, records refuses", "reader"},
 		{"open unsorted, reader file records -1, records confirms, records part", ""},
 		{"clerk done, reader file records, records refuses", "reader"},
+		{abandoned, "reader"},
+		{abandoned + ", reader put-aside", "(reader)"},
+		{abandoned + ", reader put-aside, later", "reader"},
+		{abandoned + ", reader put-aside, reader done", ""},
+		{abandoned + ", reader file records", "(reader)"},
+		{abandoned + ", reader file records, records refuses", "reader"},
+		{abandoned + ", reader file records, records confirms", ""},
 
 		// Filing again
 		{sent + ", clerk cancel-filing, " + sent + ", records confirms-first, records confirms", ""},

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -106,6 +105,8 @@ func (w *team) step(step string) error {
 		return err
 	case "leaves":
 		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Out: []string{who}})
+	case "joins":
+		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Members: []string{who}})
 	case "fax-on":
 		o := fax.Order{ID: fmt.Sprint("on", int64(now())), Number: words[2], Version: r.Version, Duplicate: r.Confirm}
 		_, err := v.Resend(ctx, w.open, o)
@@ -357,6 +358,32 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, cli doctor comment, cli doctor done, other done", ""},
 		{"clerk send doctor, cli doctor done", ""},
 		{"clerk send doctor, cli clerk recall", unclaimed},
+		{"clerk send+ doctor, cli doctor done", ""},
+		{"clerk send+ doctor, doctor note+, cli doctor done", unclaimed},
+		{"clerk send doctor, doctor note+, cli doctor done, other done", ""},
+		{"clerk send doctor, cli clerk done, doctor note+, cli doctor done", unclaimed},
+		{"clerk send other, other note+, cli other done", "clerk (other)"},
+		{"clerk send doctor, doctor note+, doctor retract, cli doctor done", ""},
+		{"clerk send doctor, other note+, cli doctor done", ""},
+		{"clerk send doctor, doctor send+ expert, cli expert done", asked},
+		{"clerk send doctor, doctor note+, cli doctor hand expert, cli expert done, cli doctor done", unclaimed},
+		{"clerk send doctor expert, doctor reply+, other done, cli expert done", ""},
+		{"clerk send doctor, doctor note+, doctor reply+, clerk reply+, cli doctor done", ""},
+		{"open mine, clerk send doctor, doctor note+, cli doctor done", "clerk"},
+		{"open batch, clerk send doctor, doctor note+, doctor split, open part1ofthebatchx, cli doctor done", unclaimed},
+		{"clerk done, cli clerk hand other, cli other release", unclaimed},
+		{"clerk done, cli clerk hand other, cli clerk recall", ""},
+		{"clerk done, cli clerk hand other, cli other done, cli other release", ""},
+		{"clerk done, cli other take, cli other release", unclaimed},
+		{"clerk done, cli reader take, reader release", unclaimed},
+		{"open both, clerk done, cli clerk hand reader, cli reader release", "clerk other tech"},
+		{"open both, clerk done, tech done, cli tech hand other, cli other release", "tech"},
+		{"open mine, clerk done, cli clerk hand reader, cli reader release", "clerk"},
+		{"open mine, clerk done, cli clerk hand doctor, doctor done+", "clerk"},
+		{"open mine, clerk done, cli clerk hand doctor, doctor done", ""},
+		{"open mine, clerk blocked, cli reader take, cli reader hand tech, cli tech trash, cli reader release", "reader"},
+		{"open mine, clerk send locum, clerk blocked, reader send doctor, doctor done, locum reply+", "reader"},
+		{"open mine, clerk send tech, tech blocked, cli reader hand expert, expert send+ clerk, expert trash, clerk blocked", "reader"},
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -394,6 +421,63 @@ func TestUpgradeWidensNobodysSight(t *testing.T) {
 		}
 		w.tell("open form, other note+ !not-found, clerk note+")
 	})
+}
+
+func TestAnswerPassesTheLimitOfComments(t *testing.T) {
+	for _, answer := range []string{"doctor reply+", "doctor done+", "cli doctor comment, cli doctor done"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newTeam(t)
+			w.tell("upgrade, clerk send doctor")
+			for i := range fax.MaxComments {
+				w.succeed(w.visits["clerk"].Comment(t.Context(), w.open, fmt.Sprint("n", i), "Still waiting"))
+			}
+			w.tell("other note+ !too-large, doctor note+ !too-large, " + answer + ", doctor reply+ !too-large")
+			comments, err := w.visits["clerk"].Comments(t.Context(), w.open)
+			w.succeed(err)
+			if got, last := w.lists(), comments[len(comments)-1]; got != "clerk other" || last.By != "doctor" {
+				t.Errorf("after %q the fax is listed for %q and the last comment is %+v, want the ward and the answer", answer, got, last)
+			}
+		})
+	}
+}
+
+func TestReturnByCommandIsAnnounced(t *testing.T) {
+	for story, last := range map[string]string{
+		"clerk send doctor, doctor note+":  "cli doctor done",
+		"clerk done, cli clerk hand other": "cli other release",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newTeam(t)
+			w.tell("upgrade, " + story + ", cli clerk read")
+			before, err := w.ledger.Events("clerk", 0, 0)
+			w.succeed(err)
+			w.tell(last)
+			events, err := w.ledger.Events("clerk", uint64(len(before)), 0)
+			w.succeed(err)
+			if len(events) != 1 || events[0].Kind != fax.EventAssigned || !slices.Contains(w.find("clerk", fax.Query{Unseen: true}), w.open) {
+				t.Errorf("after %q the clerk has the events %+v and the turns are %q, want one event and an unread fax", last, events, w.turns(w.open))
+			}
+		})
+	}
+}
+
+// Beside a node of release 0.8, released commands must have the effects that they have there.
+func TestCorrectionsAwaitTheUpgrade(t *testing.T) {
+	for _, story := range []string{
+		"clerk send doctor, doctor note+, cli doctor done",
+		"clerk done, cli clerk hand other, cli other release",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newTeam(t)
+			w.legacy = false
+			w.must(ledger.PutNode{Node: fax.Node{Name: "south", Fingerprint: strings.Repeat("2", 64), Knows: ledger.Revision8}})
+			w.tell(story)
+			upgraded, err := w.ledger.UpgradeFinished()
+			if got := w.lists(); got != "" || upgraded || err != nil {
+				t.Errorf("after %q the fax is listed for %q, and UpgradeFinished returns %t, %v", story, got, upgraded, err)
+			}
+		})
+	}
 }
 
 func TestWorkShowsWhatHasChanged(t *testing.T) {
@@ -440,45 +524,6 @@ func TestUrgentFaxesComeFirstOnlyOnRequest(t *testing.T) {
 			}
 		}
 	})
-}
-
-// Whatever the commands of both releases do, a fax leaves the last inbox only by an action that is meant
-// to end work, and everybody who has it in the inbox can act on it.
-func TestNoMoveLosesATask(t *testing.T) {
-	verbs := strings.Split("send,send+,send,reply+,reply+,note+,take,take,release,done,done+,retract,undo,reopen,trash,away,back", ",")
-	for seed := range uint64(ground.Size(1, 8)) {
-		synctest.Test(t, func(t *testing.T) {
-			w, random := newTeam(t), rand.New(rand.NewPCG(seed, 8))
-			pick := func(from ...string) string { return from[random.IntN(len(from))] }
-			story := []string{"upgrade", "open " + pick("ours", "both", "mine")}
-			w.tell(strings.Join(story, ", "))
-			for range 120 {
-				verb, object, before := pick(verbs...), pick(teamStaff[:6]...), w.lists()
-				if verb == "take" {
-					object = "anyway"
-				}
-				step := pick(teamStaff[:6]...) + " " + verb + " " + object
-				if random.IntN(5) == 0 {
-					verb = pick("hand", "comment", "take", "done")
-					step = "cli " + pick(teamStaff[:6]...) + " " + verb + " " + object
-				}
-				if w.step(step) != nil { // many steps are refused
-					continue
-				}
-				story = append(story, step)
-				after, ends := w.lists(), strings.Contains("done+ undo trash back", verb)
-				if strings.HasPrefix(after, "(") || after == "" && before != "" && !ends {
-					t.Fatalf("after %q the fax is listed for %q, want an inbox", strings.Join(story, ", "), after)
-				}
-				inboxes, _, _ := strings.Cut(after, "(")
-				for account := range strings.FieldsSeq(inboxes) {
-					if !w.work(account).Can(fax.ActionDone) {
-						t.Fatalf("after %q, %s has the fax and cannot finish it: %+v", strings.Join(story, ", "), account, w.work(account).Tasks)
-					}
-				}
-			}
-		})
-	}
 }
 
 func TestRecalledFaxReturnsToAdministrator(t *testing.T) {

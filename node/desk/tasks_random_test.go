@@ -1,0 +1,173 @@
+package desk
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+var randomStories = flag.Int("stories", 0, "number of stories that TestNoMoveLosesATask plays")
+
+// The verbs of random stories. Repeating one makes it more likely.
+var (
+	taskVerbs = strings.Fields(`send send send+ send+ reply+ reply+ note+ note+ note+ take take release done done+ retract undo
+		reopen trash put-aside resume file`)
+	commandVerbs = strings.Fields("hand hand hand comment take take done done done release release recall reopen junk trash restore")
+	staffVerbs   = strings.Fields("away back back blocked unblocked unblocked leaves joins")
+
+	// endingVerbs are meant to end work, or to take back the action that began it.
+	endingVerbs = strings.Fields("done done+ junk trash undo recall confirms")
+	// withdrawingVerbs take back their author's answer, or discard the fax with it.
+	withdrawingVerbs = strings.Fields("retract undo junk trash")
+)
+
+// Whatever task actions and released commands do, and whoever is away, blocked or leaves:
+//
+//   - a fax leaves the last inbox only by an action that is meant to end work or to postpone it;
+//   - the comment of somebody who was asked reaches another inbox before the fax is done;
+//   - everybody who has the fax in the inbox can act on it.
+func TestNoMoveLosesATask(t *testing.T) {
+	first, _ := strconv.ParseUint(os.Getenv("FAXMESH_SEED"), 10, 31) // 0 if it is not set
+	count := *randomStories
+	if count == 0 {
+		count = ground.Size(1, 16)
+	}
+	for n := range uint64(count) {
+		t.Run(fmt.Sprint("seed ", first+n), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(first+n, 8))
+			open := pick(random, "batch", "batch", "shared", "private")
+			s := playChecked(t, open, func(s *checkedStory) {
+				for range 120 {
+					s.try(s.draw(random))
+				}
+			})
+			if s.fault != "" {
+				s = shorten(t, s)
+				t.Errorf("after \"open %s, %s\", %s", open, strings.Join(s.steps, ", "), s.fault)
+			}
+		})
+	}
+}
+
+func pick(random *rand.Rand, from ...string) string { return from[random.IntN(len(from))] }
+
+// checkedStory is a team whose steps on one fax are checked, up to the first fault.
+type checkedStory struct {
+	*team
+	steps    []string // those that were not refused
+	listed   string   // the result of lists after the last of them
+	answerer string   // the author of an answer that has reached no other inbox
+	fault    string
+}
+
+func playChecked(t *testing.T, open string, play func(*checkedStory)) *checkedStory {
+	s := new(checkedStory)
+	synctest.Test(t, func(t *testing.T) {
+		s.team = newFilingTeam(t)
+		s.open = open
+		s.listed = s.lists()
+		play(s)
+	})
+	return s
+}
+
+// shorten removes from a faulty story each step without which it still has a fault.
+func shorten(t *testing.T, s *checkedStory) *checkedStory {
+	for i := len(s.steps) - 2; i >= 0 && *recordFile == ""; i-- {
+		shorter := playChecked(t, s.open, func(again *checkedStory) {
+			for _, step := range slices.Concat(s.steps[:i], s.steps[i+1:]) {
+				again.try(step)
+			}
+		})
+		if shorter.fault != "" {
+			s, i = shorter, min(i, len(shorter.steps)-1)
+		}
+	}
+	return s
+}
+
+// draw returns a random step. Whoever has the fax acts most often. The reader is never absent, so that an
+// unassigned fax is always in an inbox.
+func (s *checkedStory) draw(random *rand.Rand) string {
+	who, object, holders := pick(random, teamStaff...), pick(random, teamStaff...), inboxesOf(s.listed)
+	if len(holders) > 0 && random.IntN(2) == 0 {
+		who = pick(random, holders...)
+	}
+	verb := pick(random, taskVerbs...)
+	switch n := random.IntN(20); {
+	case n < 5:
+		who, verb = "cli "+who, pick(random, commandVerbs...)
+	case n < 8:
+		who, verb = pick(random, teamStaff[:6]...), pick(random, staffVerbs...)
+	case n == 8:
+		return pick(random, "records confirms", "records refuses", "later")
+	}
+	switch verb {
+	case "send", "send+", "hand", "away":
+		return who + " " + verb + " " + object
+	case "take":
+		return who + " take anyway"
+	case "file":
+		return who + " file records anyway"
+	}
+	return who + " " + verb
+}
+
+// inboxesOf returns the accounts that have the fax in their inbox, according to team.lists.
+func inboxesOf(lists string) []string {
+	inboxes, _, _ := strings.Cut(lists, "(")
+	return strings.Fields(inboxes)
+}
+
+// isAsked reports whether an account holds a task that it got from somebody else who can get an answer.
+func (s *checkedStory) isAsked(account string) bool {
+	f, err := s.ledger.Received(s.open)
+	s.succeed(err)
+	canGet := func(asker string) bool {
+		has := func(h fax.Holder) bool { return h.Name == asker && !h.Absent }
+		return fax.Fold(asker) != account && (strings.Contains(s.listed, fax.Fold(asker)) || slices.ContainsFunc(f.AllHolders(), has))
+	}
+	return slices.ContainsFunc(s.work(account).Tasks, func(t fax.Task) bool { return t.Mine && slices.ContainsFunc(t.Askers, canGet) })
+}
+
+// try plays a step and checks the result, unless the step is refused, as many are.
+func (s *checkedStory) try(step string) {
+	who, rest, _ := strings.Cut(strings.TrimPrefix(step, "cli "), " ")
+	verb, _, _ := strings.Cut(rest, " ")
+	answers := (strings.HasSuffix(verb, "+") || verb == "comment") && s.isAsked(who)
+	if s.fault != "" || who == "records" && len(s.filings) == 0 || s.step(step) != nil {
+		return
+	}
+	before := s.listed
+	s.steps, s.listed = append(s.steps, step), s.lists()
+	inboxes := inboxesOf(s.listed)
+	if answers {
+		s.answerer = who
+	}
+	withdrawn := who == s.answerer && slices.Contains(withdrawingVerbs, verb)
+	if withdrawn || slices.ContainsFunc(inboxes, func(account string) bool { return account != s.answerer }) {
+		s.answerer = ""
+	}
+
+	postponed := func(t fax.Task) bool { return t.Until != 0 || t.Destination != "" }
+	cannotFinish := func(account string) bool { return !s.work(account).Can(fax.ActionDone) }
+	switch {
+	case s.listed == "" && before != "" && !slices.Contains(endingVerbs, verb):
+		s.fault = fmt.Sprintf("the fax has left the lists of %q, and is in none", before)
+	case s.listed == "" && s.answerer != "":
+		s.fault = fmt.Sprintf("the fax is done, and the answer of %s has reached nobody", s.answerer)
+	case s.listed != "" && len(inboxes) == 0 && !slices.ContainsFunc(s.work("admin").Tasks, postponed):
+		s.fault = fmt.Sprintf("the fax is listed for %q, want an inbox", s.listed)
+	case slices.ContainsFunc(inboxes, cannotFinish):
+		s.fault = fmt.Sprintf("not all of %v can finish the fax; its tasks are %+v", inboxes, s.work("admin").Tasks)
+	}
+}

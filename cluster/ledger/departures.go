@@ -57,12 +57,27 @@ func (d *delta) returnOpenFaxes(person owner, s stamp) {
 		if len(departments) > 0 {
 			d.returnFax(f, person, departments, s)
 		}
-		unsucceeded := len(f.Successors) > 0 && f.markOf(person).Turn.By != "" && d.usesRevision9()
-		if unsucceeded { // a colleague has given the person a task, which the successors of others do not take over
-			f.Successors = nil
-		}
-		return len(departments) > 0 || unsucceeded
+		exposed := d.usesRevision9() && d.exposeTask(f, person, s.at)
+		return len(departments) > 0 || exposed
 	})
+}
+
+// exposeTask removes what would hide the task that a colleague has given to a person who can no longer act: the
+// successors of other recipients, and the dates of other tasks. It reports whether f must be stored.
+func (d *delta) exposeTask(f *receivedRecord, person owner, now fax.Millis) bool {
+	if f.markOf(person).Turn.By == "" {
+		return false
+	}
+	f.Successors = nil
+	g := d.attendance().graphOf(f)
+	if t := g.turn(person); t != nil && !t.Aside && len(g.linksTo(person)) == 0 { // there is no asker to return it to
+		for i := range f.Turns {
+			if f.Turns[i].Aside {
+				f.Turns[i].resume(now)
+			}
+		}
+	}
+	return true
 }
 
 // returnsTo returns the departments that take f back from a person: those of the person, if they have
@@ -102,6 +117,38 @@ func (d *delta) returnFax(f *receivedRecord, person owner, departments []*depart
 	if open && d.usesRevision8() {
 		d.notifyRecipients(f, gone, fax.EventWithdrawn, s.node, s.at)
 	}
+}
+
+// returnTaken gives the departments back the tasks that a person has taken from them.
+func (d *delta) returnTaken(f *receivedRecord, person owner) {
+	i := slices.IndexFunc(f.Turns, func(m turnMark) bool { return m.Owner.is(person) })
+	if i < 0 {
+		return
+	}
+	own := f.Turns[i]
+	f.Turns[i].Took = nil
+	for _, department := range own.Took {
+		if m := f.markOf(department); m.Step < own.Step {
+			d.startTurn(f, m.Turn, department)
+		}
+	}
+}
+
+// bypassAsker stores what taskGraph.bypassAskers derives for a person who loses f. The new links have no
+// step, so nobody begins to wait because of them.
+func (f *receivedRecord) bypassAsker(person owner) {
+	above := filter(f.Handovers, func(h handover) bool { return h.Link && h.To.is(person) })
+	var handovers []handover
+	for _, h := range f.Handovers {
+		if !h.Link || len(h.Cabinets) == 0 || !h.Cabinets[0].is(person) || len(above) == 0 {
+			handovers = append(handovers, h)
+			continue
+		}
+		for _, up := range above {
+			handovers = append(handovers, handover{From: up.From, To: h.To, Cabinets: up.Cabinets, Before: h.Before, Link: true})
+		}
+	}
+	f.Handovers = handovers
 }
 
 // disownCopies takes from a former member the copies of the department's faxes that it has sent on. They

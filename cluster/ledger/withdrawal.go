@@ -119,6 +119,10 @@ func (d *delta) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
 		if !f.isFor(o) {
 			continue
 		}
+		if d.usesRevision9() { // the person may get f again as a deputy, and must not resume the former work
+			d.returnTaken(f, o)
+			f.bypassAsker(o)
+		}
 		i := f.indexOf(o.Name)
 		f.Assigned, f.Born, gone = slices.Delete(f.Assigned, i, i+1), slices.Delete(f.Born, i, i+1), append(gone, o)
 		f.forget(o)

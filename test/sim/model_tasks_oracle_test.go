@@ -356,6 +356,11 @@ func (p *dossier) passOn(from, to string) {
 
 // lose returns the tasks that a leaver holds or waits for. Only a personal fax stays with a blocked person.
 func (p *dossier) lose(name string) {
+	if p.homes[0] == name && slices.ContainsFunc(p.tasks, func(t task) bool { return t.holder == name && t.back && !t.aside }) {
+		for i := range p.tasks {
+			p.tasks[i].aside = false
+		}
+	}
 	if p.sender != "" || p.homes[0] == name {
 		return
 	}

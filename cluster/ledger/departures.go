@@ -128,7 +128,11 @@ func (d *delta) returnTaken(f *receivedRecord, person owner) {
 	own := f.Turns[i]
 	f.Turns[i].Took = nil
 	for _, department := range own.Took {
-		if m := f.markOf(department); m.Step < own.Step {
+		m := f.markOf(department)
+		if m.Turn.Reason == fax.TurnAnswered && m.Turn.By != person.Name { // its author may now act on the task too
+			m.Turn.Reason, m.Turn.By = fax.TurnReturned, person.Name
+		}
+		if m.Step < own.Step {
 			d.startTurn(f, m.Turn, department)
 		}
 	}

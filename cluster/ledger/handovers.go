@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -170,40 +169,6 @@ func (c MoveFaxes) returnUnfinished(d *delta, f *receivedRecord) {
 	case c.Action == fax.ActionDone && f.markOf(own).Turn.Reason == fax.TurnAnswered:
 		d.giveBack(f, own, fax.TurnAnswered, c.At)
 	}
-}
-
-// returnComments returns a handed fax that the author of c finishes, if an asker has not yet got the comments on
-// it. CommentFax returns the fax at once, but a note does not. The result is f as it is stored afterwards.
-func (c MoveFaxes) returnComments(d *delta, f *receivedRecord) *receivedRecord {
-	if c.Action != fax.ActionDone || c.NotOwn || len(f.Handovers) == 0 || !d.usesRevision9() {
-		return f
-	}
-	v, t := d.viewOf(f, Worker{Account: c.Account}), d.timelineOf(refReceived+f.ID)
-	comments := d.commentsOf(t.ref)
-	missed := func(l taskLink) bool { return !l.taken() && t.hasAnswerFor(l, comments) }
-	if !v.canAct(f, v.self) || !slices.ContainsFunc(v.linksAbove(filter(v.mine, owner.isPerson)...), missed) {
-		return f
-	}
-	for _, o := range d.bringBack(f.ID, v.self, fax.TurnAnswered, stamp{c.By, c.Node, c.At}) {
-		d.notify(o, f.event(fax.EventAssigned, c.Node, c.At))
-	}
-	return cmp.Or(load[receivedRecord](d, inReceived, f.ID), f)
-}
-
-// hasAnswerFor reports whether somebody who was asked has commented since the asker of l last asked, or got the fax back.
-func (t *timeline) hasAnswerFor(l taskLink, comments []commentRecord) bool {
-	for _, e := range slices.Backward(t.Entries) {
-		asks := e.isBy(l.asker.Name) && fax.Names(e.To, l.to.Name)
-		returns := fax.Names(e.To, l.from.label()) || e.Action == fax.ActionReply && len(e.To) == 0 // the latter is a CommentFax
-		switch {
-		case e.Undone:
-		case asks, returns:
-			return false
-		case e.Asked && slices.ContainsFunc(comments, func(c commentRecord) bool { return c.ID == e.ID && !c.Withdrawn }):
-			return true
-		}
-	}
-	return t.Answered
 }
 
 // readmit assigns f to the account that handed it over, and returns that account. It returns nil if the

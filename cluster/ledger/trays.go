@@ -197,7 +197,6 @@ func (c MoveFaxes) moveReceived(d *delta, f *receivedRecord) (changed bool) {
 	if f.Junk || f.RouteBy != 0 {
 		return false
 	}
-	f = c.returnComments(d, f)
 	c.returnUnfinished(d, f)
 	selected, before := c.cabinets(d, f), f.location()
 	for _, o := range c.seenCabinets(d, f, func(o owner) bool { return c.Everybody || containsOwner(selected, o) }) {

@@ -26,8 +26,6 @@ var (
 
 	// endingVerbs are meant to end work, or to take back the action that began it.
 	endingVerbs = strings.Fields("done done+ junk trash undo recall confirms")
-	// withdrawingVerbs take back their author's answer, or discard the fax with it.
-	withdrawingVerbs = strings.Fields("retract undo junk trash")
 )
 
 // Whatever task actions and released commands do, and whoever is away, blocked or leaves:
@@ -153,7 +151,7 @@ func (s *checkedStory) try(step string) {
 	if answers {
 		s.answerer = who
 	}
-	withdrawn := who == s.answerer && slices.Contains(withdrawingVerbs, verb)
+	withdrawn := who == s.answerer && (verb == "retract" || verb == "undo")
 	if withdrawn || slices.ContainsFunc(inboxes, func(account string) bool { return account != s.answerer }) {
 		s.answerer = ""
 	}

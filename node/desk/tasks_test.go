@@ -105,6 +105,9 @@ func (w *team) step(step string) error {
 		return err
 	case "leaves":
 		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Out: []string{who}})
+	case "offboarded":
+		_, err := w.visits["admin"].Offboard(ctx, who, fax.Offboarding{End: fax.ReferenceKinds()})
+		return err
 	case "joins":
 		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Members: []string{who}})
 	case "fax-on":
@@ -258,6 +261,7 @@ func TestTeamStories(t *testing.T) {
 
 		// Leavers and deputies
 		{"clerk take, clerk leaves", "other"},
+		{"tech joins, clerk send other, other reply+, clerk take, clerk leaves", "other tech"},
 		{"clerk send doctor, doctor blocked", unclaimed},
 		{"clerk send doctor, clerk blocked, doctor reply+", "other"},
 		{"clerk send doctor expert, expert reply+, clerk take, clerk blocked", "other doctor (other)"},
@@ -300,6 +304,7 @@ func TestTeamStories(t *testing.T) {
 		{"open mine, clerk blocked, admin send doctor, doctor send expert, expert done", ""},
 		{"open mine, clerk blocked, admin send doctor, doctor done, doctor blocked", ""},
 		{"open mine, clerk blocked, admin send doctor, doctor blocked", "reader"},
+		{"open mine, clerk blocked, reader send doctor, reader blocked, doctor done+, reader unblocked", "reader"},
 		{"open mine, clerk blocked, admin send doctor, doctor send expert, expert done+, doctor blocked", "reader"},
 		{"open mine, clerk send doctor, doctor away locum, locum blocked, clerk done", ""},
 		{"clerk send doctor expert, clerk leaves, other blocked, doctor done+, expert put-aside, other unblocked", "other (other) (expert)"},
@@ -374,6 +379,13 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, doctor note+, doctor reply+, clerk reply+, cli doctor done", ""},
 		{"open mine, clerk send doctor, doctor note+, cli doctor done", "clerk"},
 		{"open batch, clerk send doctor, doctor note+, doctor split, open part1ofthebatchx, cli doctor done", unclaimed},
+		{"clerk send other, other note+, cli other junk", unclaimed},
+		{"clerk send doctor, doctor away locum, locum note+, cli locum done, other done", ""},
+		{"open mine, clerk send doctor, clerk blocked, doctor note+, cli doctor done", "reader"},
+		{"open mine, cli clerk hand doctor, clerk blocked, cli doctor comment, cli doctor done", "reader"},
+		{"open mine, clerk send doctor, clerk offboarded, doctor done+", "reader"},
+		{"open mine, clerk send doctor, clerk offboarded, doctor note+, cli doctor done", "reader"},
+		{"open mine, clerk send doctor, clerk offboarded, doctor done", ""},
 		{"clerk done, cli clerk hand other, cli other release", unclaimed},
 		{"clerk done, cli clerk hand other, cli clerk recall", ""},
 		{"clerk done, cli clerk hand other, cli other done, cli other release", ""},
@@ -464,11 +476,11 @@ func TestReturnByCommandIsAnnounced(t *testing.T) {
 	}
 }
 
-// Beside a node of release 0.8, released commands must have the effects that they have there.
-func TestCorrectionsAwaitTheUpgrade(t *testing.T) {
-	for _, story := range []string{
-		"clerk send doctor, doctor note+, cli doctor done",
-		"clerk done, cli clerk hand other, cli other release",
+// Beside a node of release 0.8, the ledger must follow the rules of that release.
+func TestCorrectionsBesideThePreviousRelease(t *testing.T) {
+	for story, want := range map[string]string{
+		"clerk send doctor, doctor note+, cli doctor done":    "clerk other",
+		"clerk done, cli clerk hand other, cli other release": "",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newTeam(t)
@@ -476,8 +488,8 @@ func TestCorrectionsAwaitTheUpgrade(t *testing.T) {
 			w.must(ledger.PutNode{Node: fax.Node{Name: "south", Fingerprint: strings.Repeat("2", 64), Knows: ledger.Revision8}})
 			w.tell(story)
 			upgraded, err := w.ledger.UpgradeFinished()
-			if got := w.lists(); got != "" || upgraded || err != nil {
-				t.Errorf("after %q the fax is listed for %q, and UpgradeFinished returns %t, %v", story, got, upgraded, err)
+			if got := w.lists(); got != want || upgraded || err != nil {
+				t.Errorf("after %q the fax is listed for %q, want %q; UpgradeFinished returns %t, %v", story, got, want, upgraded, err)
 			}
 		})
 	}

@@ -119,3 +119,23 @@ func (c *team) comments(side int, id string) (texts []string) {
 	}
 	return texts
 }
+
+// The department is removed while a cut-off site asks a colleague and gets an answer.
+func TestModelAnswerToARemovedDepartment(t *testing.T) {
+	ground.Long(t)
+	playTeam(t, func(c *team) {
+		id := c.receiveFor(0, "@lab")
+		c.cutSite(step{where: 1, how: 1})
+		for _, m := range []move{parseMove("tia send+ doctor"), parseMove("doctor done+")} {
+			c.must("play "+m.String(), c.visit(1, m.who).Act(c.within(), c.request(1, id, m)))
+		}
+		c.must("remove the department", c.visit(0, admin.name).DropDepartment(c.within(), "lab"))
+		c.heal()
+		conflicts, err := c.office(step{}).Conflicts(c.within())
+		c.must("list the conflicts", err)
+		told := slices.ContainsFunc(conflicts, func(m fax.MergeConflict) bool { return m.Fax == id && m.Account == "doctor" })
+		if got := c.listed(0)[id]; !slices.Equal(got, []string{"doctor"}) || !told {
+			c.fault(rightInbox, "the fax is listed for %v and the conflicts are %+v, want both for the doctor", got, conflicts)
+		}
+	})
+}

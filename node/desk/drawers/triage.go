@@ -63,6 +63,9 @@ func (d Drawers) TriageIn(ctx context.Context, list fax.List, action fax.Action,
 	var moves []ledger.MoveFaxes
 	for i, id := range ids {
 		s, err := d.plan(ctx, a, list, action, id)
+		if err == nil {
+			s, err = d.keepAnswer(a, list, action, s)
+		}
 		if err == nil && s.run != nil {
 			err = s.run(ctx)
 		}
@@ -97,6 +100,23 @@ func addMove(moves []ledger.MoveFaxes, c ledger.MoveFaxes, id string) []ledger.M
 	}
 	moves[i].Faxes = append(moves[i].Faxes, id)
 	return moves
+}
+
+// keepAnswer replaces a step that closes the account's own cabinet with the task action of that name, if the
+// account was asked and the asker would otherwise never get the comments.
+func (d Drawers) keepAnswer(a fax.Account, list fax.List, action fax.Action, s step) (step, error) {
+	closes := action == fax.ActionDone || action == fax.ActionJunk || action == fax.ActionTrash
+	if !closes || s.move == nil || s.move.NotOwn || s.move.Everybody || list == fax.ListAll {
+		return s, nil
+	}
+	pending, err := d.Ledger.HasPendingAnswer(s.id, sight.WorkerOf(a, ""))
+	if pending {
+		s.move = nil
+		s.run = func(ctx context.Context) error {
+			return d.Act(ctx, fax.TaskRequest{Fax: s.id, Action: action, List: list})
+		}
+	}
+	return s, err
 }
 
 // actionDestroy in the result of OfferedIn means that fax.ActionErase would destroy the fax. TriageIn

@@ -1,0 +1,60 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// HasPendingAnswer reports whether the worker was asked about a received fax, and a comment has yet to reach
+// an asker. MoveFaxes would close the asker's cabinet, so such a task must be ended by ActOnTask.
+func (l *Ledger) HasPendingAnswer(id string, w Worker) (bool, error) {
+	return query(l.view, func(d *delta) bool {
+		f := load[receivedRecord](d, inReceived, id)
+		if f == nil || len(f.Handovers) == 0 {
+			return false
+		}
+		v, t := d.viewOf(f, w), d.timelineOf(refReceived+id)
+		questions := v.questionsTo(v.mine...)
+		if len(v.returnsOf(questions)) == 0 && !slices.ContainsFunc(questions, v.askerHasGone) {
+			return false
+		}
+		return slices.ContainsFunc(v.linksAbove(v.mine...), func(l taskLink) bool { return !l.taken() && v.isAnswered(l, t) })
+	})
+}
+
+// isAnswered reports whether somebody who was asked has commented since the question l, or since the fax last
+// returned to its asker.
+func (g *taskGraph) isAnswered(l taskLink, t *timeline) bool {
+	comments := g.d.commentsOf(t.ref)
+	for _, e := range slices.Backward(t.Entries) {
+		asks := !e.Asked && fax.Names(e.To, l.to.Name)
+		returns := fax.Names(e.To, l.from.label()) || e.Action == fax.ActionReply && len(e.To) == 0 // the latter is a CommentFax
+		answers := func(c commentRecord) bool {
+			return c.ID == e.ID && !c.Withdrawn && (e.Asked || g.f.actsFor(c.Account, l.to))
+		}
+		switch {
+		case e.Undone:
+		case asks, returns:
+			return false
+		case slices.ContainsFunc(comments, answers):
+			return true
+		}
+	}
+	return t.Answered
+}
+
+// askerHasGone reports, for a question that cannot return, whether its asker expected an answer. Somebody who
+// distributes faxes without having them does not.
+func (g *taskGraph) askerHasGone(l taskLink) bool { return l.from.isPerson() || g.absent(l.asker) }
+
+// answerLacksReceiver reports whether Done carries an answer that was meant to return, and cannot. If it
+// has returned on an island, giving the fax up is a conflict at the merge, and so the author keeps it.
+func (x receivedAction) answerLacksReceiver(questions []taskLink) bool {
+	if !x.d.usesRevision9() || len(x.v.mine) != 1 || len(questions) == 0 || x.Text == "" && !x.v.hasAnswer(x.timeline) {
+		return false
+	}
+	returns := len(x.v.returnsOf(questions)) > 0
+	returnedOnIsland := (returns || x.d.merging()) && x.d.saw("asker", x.Fax)
+	return !returns && (returnedOnIsland || slices.ContainsFunc(questions, x.v.askerHasGone))
+}

@@ -28,7 +28,7 @@ func (l *Ledger) HasPendingAnswer(id string, w Worker) (bool, error) {
 func (g *taskGraph) isAnswered(l taskLink, t *timeline) bool {
 	comments := g.d.commentsOf(t.ref)
 	for _, e := range slices.Backward(t.Entries) {
-		asks := !e.Asked && fax.Names(e.To, l.to.Name)
+		asks := fax.Names(e.To, l.to.Name) && !e.Asked && !e.isBy(l.to.Name)
 		returns := fax.Names(e.To, l.from.label()) || e.Action == fax.ActionReply && len(e.To) == 0 // the latter is a CommentFax
 		answers := func(c commentRecord) bool {
 			return c.ID == e.ID && !c.Withdrawn && (e.Asked || g.f.actsFor(c.Account, l.to))

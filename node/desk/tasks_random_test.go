@@ -137,11 +137,23 @@ func (s *checkedStory) isAsked(account string) bool {
 	return slices.ContainsFunc(s.work(account).Tasks, func(t fax.Task) bool { return t.Mine && slices.ContainsFunc(t.Askers, canGet) })
 }
 
+// hasClosed reports whether an account with a deputy has finished or discarded the fax in its own list.
+func (s *checkedStory) hasClosed(account string) bool {
+	f, err := s.ledger.Received(s.open)
+	s.succeed(err)
+	deputy, err := s.ledger.Deputy(account)
+	s.succeed(err)
+	closed := func(h fax.Holder) bool { return fax.Fold(h.Name) == account && h.Tray != fax.TrayOpen }
+	return deputy.Account != "" && slices.ContainsFunc(f.AllHolders(), closed)
+}
+
 // try plays a step and checks the result, unless the step is refused, as many are.
 func (s *checkedStory) try(step string) {
 	who, rest, _ := strings.Cut(strings.TrimPrefix(step, "cli "), " ")
 	verb, _, _ := strings.Cut(rest, " ")
 	answers := (strings.HasSuffix(verb, "+") || verb == "comment") && s.isAsked(who)
+	// A released command leaves the copy of its author's deputy open, until the deputy loses the fax.
+	ends := slices.Contains(endingVerbs, verb) || slices.Contains(staffVerbs, verb) && s.hasClosed(who)
 	if s.fault != "" || who == "records" && len(s.filings) == 0 || s.step(step) != nil {
 		return
 	}
@@ -159,7 +171,7 @@ func (s *checkedStory) try(step string) {
 	postponed := func(t fax.Task) bool { return t.Until != 0 || t.Destination != "" }
 	cannotFinish := func(account string) bool { return !s.work(account).Can(fax.ActionDone) }
 	switch {
-	case s.listed == "" && before != "" && !slices.Contains(endingVerbs, verb):
+	case s.listed == "" && before != "" && !ends:
 		s.fault = fmt.Sprintf("the fax has left the lists of %q, and is in none", before)
 	case s.listed == "" && s.answerer != "":
 		s.fault = fmt.Sprintf("the fax is done, and the answer of %s has reached nobody", s.answerer)

@@ -380,6 +380,7 @@ func TestTeamStories(t *testing.T) {
 		{"open mine, clerk send doctor, doctor note+, cli doctor done", "clerk"},
 		{"open batch, clerk send doctor, doctor note+, doctor split, open part1ofthebatchx, cli doctor done", unclaimed},
 		{"clerk send other, other note+, cli other junk", unclaimed},
+		{"clerk send doctor, doctor note+, cli doctor hand doctor, cli doctor done", unclaimed},
 		{"clerk send doctor, doctor away locum, locum note+, cli locum done, other done", ""},
 		{"open mine, clerk send doctor, clerk blocked, doctor note+, cli doctor done", "reader"},
 		{"open mine, cli clerk hand doctor, clerk blocked, cli doctor comment, cli doctor done", "reader"},

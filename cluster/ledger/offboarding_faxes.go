@@ -32,6 +32,9 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	if f := load[receivedRecord](d, inReceived, id); f != nil && f.isDeputy(l.Name) {
 		to = nil // the fax is not the leaver's to give
 	}
+	if to == nil && d.usesRevision9() && l.closeQuestion(id) {
+		return nil
+	}
 	if _, err := (WithdrawFax{ID: id, Accounts: []string{l.Name}, Reopen: to == nil, By: l.By, Node: l.Node, At: l.At}).apply(d); err != nil {
 		return err
 	}
@@ -54,6 +57,22 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	d.moved(&before, f.location())
 	l.record(string(fax.ActionReopen), id, "")
 	return nil
+}
+
+// closeQuestion closes the leaver's cabinet if it is a home that waits for a colleague, and reports whether it did.
+// The leaver stays a recipient, so that an answer returns there and makes the fax unassigned.
+func (l *leaver) closeQuestion(id string) bool {
+	f := load[receivedRecord](l.d, inReceived, id)
+	if f == nil || f.isDeputy(l.Name) {
+		return false
+	}
+	g, before := l.d.attendance().graphOf(f), f.location()
+	waiting := filter(l.owners, func(o owner) bool { return f.isFor(o) && len(g.linksTo(o)) == 0 && g.handedOver(f, o) })
+	for _, o := range waiting {
+		l.d.setTray(f, o, trayState{Done: true})
+	}
+	l.d.storeMoved(f, before)
+	return len(waiting) > 0
 }
 
 // pendingJobs returns the leaver's jobs that have not ended.

@@ -205,8 +205,8 @@ func (x receivedAction) done() error {
 		return ErrSeveralLists(x.Fax, namesOfDepartments(x.d.existingDepartments(v.mine)))
 	}
 	questions, reason := v.questionsTo(v.mine...), v.doneReturns(x.timeline)
-	if x.answerLacksReceiver(questions) {
-		return x.giveUp(v.mine[0], true)
+	if err := x.keepOrphanedAnswer(questions); err != nil {
+		return err
 	}
 	if len(questions) > 0 && x.Text != "" {
 		reason = fax.TurnAnswered
@@ -244,8 +244,10 @@ func (x receivedAction) giveBack() error {
 	if len(mine) == 0 || !v.work(x.timeline, x.At).Can(fax.ActionRelease) {
 		return errNoTask(v.tasks(x.At))
 	}
+	withdraw := WithdrawFax{ID: x.Fax, Accounts: []string{v.self.Name}, Reopen: true, By: x.By, Node: x.Node, At: x.At}
 	if len(v.returnsOf(v.linksTo(v.mine...))) == 0 && containsOwner(mine, v.self) && x.d.usesRevision9() { // nobody waits for the task
-		return x.giveUp(v.self, true)
+		withdraw.Release = true
+		return x.include(withdraw)
 	}
 	for _, l := range v.linksTo(mine...) {
 		if l.taken() && v.has(l.from) && v.turn(l.from) == nil { // it is again as it was before
@@ -263,21 +265,7 @@ func (x receivedAction) giveBack() error {
 		x.record("")
 		return nil
 	}
-	return x.giveUp(v.self, false)
-}
-
-// giveUp takes the fax from a person. If the person still has a task, that passes to the other recipients, or
-// the fax becomes unassigned.
-func (x receivedAction) giveUp(person owner, hasTask bool) error {
-	return x.include(WithdrawFax{
-		ID:       x.Fax,
-		Accounts: []string{person.Name},
-		Reopen:   true,
-		Release:  hasTask,
-		By:       x.By,
-		Node:     x.Node,
-		At:       x.At,
-	})
+	return x.include(withdraw)
 }
 
 // discard marks the fax as junk or deletes it. Somebody who was asked does so only for the own cabinet.

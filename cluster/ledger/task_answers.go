@@ -16,7 +16,7 @@ func (l *Ledger) HasPendingAnswer(id string, w Worker) (bool, error) {
 		}
 		v, t := d.viewOf(f, w), d.timelineOf(refReceived+id)
 		questions := v.questionsTo(v.mine...)
-		if len(v.returnsOf(questions)) == 0 && !slices.ContainsFunc(questions, v.askerHasGone) {
+		if len(v.returnsOf(questions)) == 0 && !slices.ContainsFunc(questions, v.askerIsAbsent) {
 			return false
 		}
 		return slices.ContainsFunc(v.linksAbove(v.mine...), func(l taskLink) bool { return !l.taken() && v.isAnswered(l, t) })
@@ -44,17 +44,23 @@ func (g *taskGraph) isAnswered(l taskLink, t *timeline) bool {
 	return t.Answered
 }
 
-// askerHasGone reports, for a question that cannot return, whether its asker expected an answer. Somebody who
-// distributes faxes without having them does not.
-func (g *taskGraph) askerHasGone(l taskLink) bool { return l.from.isPerson() || g.absent(l.asker) }
+// askerIsAbsent reports whether the author of the question l can no longer act.
+func (g *taskGraph) askerIsAbsent(l taskLink) bool { return g.absent(l.asker) }
 
-// answerLacksReceiver reports whether Done carries an answer that was meant to return, and cannot. If it
-// has returned on an island, giving the fax up is a conflict at the merge, and so the author keeps it.
-func (x receivedAction) answerLacksReceiver(questions []taskLink) bool {
-	if !x.d.usesRevision9() || len(x.v.mine) != 1 || len(questions) == 0 || x.Text == "" && !x.v.hasAnswer(x.timeline) {
-		return false
+// keepOrphanedAnswer keeps Done from hiding an answer that cannot return. If the answer has returned on an island,
+// Done is refused at the merge. If its asker is absent, the fax no longer counts as done for absent recipients.
+func (x receivedAction) keepOrphanedAnswer(questions []taskLink) error {
+	if !x.d.usesRevision9() || len(questions) == 0 || x.Text == "" && !x.v.hasAnswer(x.timeline) {
+		return nil
 	}
 	returns := len(x.v.returnsOf(questions)) > 0
 	returnedOnIsland := (returns || x.d.merging()) && x.d.saw("asker", x.Fax)
-	return !returns && (returnedOnIsland || slices.ContainsFunc(questions, x.v.askerHasGone))
+	switch {
+	case returns:
+	case returnedOnIsland:
+		return errNotPossible()
+	case slices.ContainsFunc(questions, x.v.askerIsAbsent):
+		x.v.f.Successors = nil
+	}
+	return nil
 }

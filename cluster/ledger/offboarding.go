@@ -12,7 +12,7 @@ import (
 
 // Offboard blocks an account, and hands the references to it to a successor or ends them. If the
 // account has been removed, it disposes of the references that are left. It moves at most
-// maxOffboardFaxes personal faxes, and must be repeated while there are more.
+// maxOffboardFaxes personal faxes, and must be repeated while their number falls.
 type Offboard struct {
 	Name string          `msgpack:"n"`
 	Plan fax.Offboarding `msgpack:"p"`
@@ -113,6 +113,9 @@ func (c Offboard) apply(d *delta) (*fax.Job, error) {
 				d.returnOpenFaxes(o, l.stamp())
 			}
 			found = slices.DeleteFunc(found, func(ref reference) bool { return ref.Departments != "" })
+			if to == nil && d.usesRevision9() {
+				found = slices.DeleteFunc(found, l.hasAsked)
+			}
 			found = found[:min(len(found), maxOffboardFaxes)]
 		}
 		if kind == fax.RefScheduled && to != nil {

@@ -32,9 +32,6 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	if f := load[receivedRecord](d, inReceived, id); f != nil && f.isDeputy(l.Name) {
 		to = nil // the fax is not the leaver's to give
 	}
-	if to == nil && d.usesRevision9() && l.closeQuestion(id) {
-		return nil
-	}
 	if _, err := (WithdrawFax{ID: id, Accounts: []string{l.Name}, Reopen: to == nil, By: l.By, Node: l.Node, At: l.At}).apply(d); err != nil {
 		return err
 	}
@@ -59,20 +56,15 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	return nil
 }
 
-// closeQuestion closes the leaver's cabinet if it is a home that waits for a colleague, and reports whether it did.
-// The leaver stays a recipient, so that an answer returns there and makes the fax unassigned.
-func (l *leaver) closeQuestion(id string) bool {
-	f := load[receivedRecord](l.d, inReceived, id)
+// hasAsked reports whether the leaver is the home of a fax that it has sent to colleagues. Without a successor,
+// such a fax stays with the blocked account, so that it is unassigned as soon as their tasks have returned.
+func (l *leaver) hasAsked(ref reference) bool {
+	f := load[receivedRecord](l.d, inReceived, ref.Name)
 	if f == nil || f.isDeputy(l.Name) {
 		return false
 	}
-	g, before := l.d.attendance().graphOf(f), f.location()
-	waiting := filter(l.owners, func(o owner) bool { return f.isFor(o) && len(g.linksTo(o)) == 0 && g.handedOver(f, o) })
-	for _, o := range waiting {
-		l.d.setTray(f, o, trayState{Done: true})
-	}
-	l.d.storeMoved(f, before)
-	return len(waiting) > 0
+	g := l.d.attendance().graphOf(f)
+	return slices.ContainsFunc(g.links, func(q taskLink) bool { return l.is(q.from) && f.isFor(q.to) && len(g.linksTo(q.from)) == 0 })
 }
 
 // pendingJobs returns the leaver's jobs that have not ended.

@@ -3,6 +3,7 @@ package people
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -79,7 +80,7 @@ func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding)
 	}) {
 		return nil, access.ErrScope(m.Account, fax.ScopeAssign)
 	}
-	for { // one command moves a limited number of received faxes
+	for remaining := math.MaxInt; ; { // one command moves a limited number of received faxes, and may leave some
 		c := ledger.Offboard{Name: name, Plan: plan, By: m.By(), Node: p.Node, At: access.Now()}
 		if plan.DryRun {
 			return before, p.Ledger.CheckOffboard(c)
@@ -91,11 +92,22 @@ func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding)
 			return nil, err
 		}
 		left, err := p.Ledger.References(name)
+		n := countReceived(left)
 		switch {
 		case err != nil && fax.KindOf(err) != fax.NotFound:
 			return nil, err
-		case plan.Disposal(fax.RefReceived) == fax.DisposalKeep, !slices.ContainsFunc(left, func(l fax.ReferenceList) bool { return l.Kind == fax.RefReceived }):
+		case plan.Disposal(fax.RefReceived) == fax.DisposalKeep, n == 0, n >= remaining:
 			return before, nil
 		}
+		remaining = n
 	}
+}
+
+func countReceived(lists []fax.ReferenceList) int {
+	for _, l := range lists {
+		if l.Kind == fax.RefReceived {
+			return l.Count
+		}
+	}
+	return 0
 }

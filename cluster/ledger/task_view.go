@@ -160,7 +160,8 @@ func (v taskView) hasReturned(c commentRecord) bool {
 	return len(questions) > 0 && !slices.ContainsFunc(questions, func(l taskLink) bool {
 		back := v.f.markOf(l.from).Turn
 		own := back.Reason == fax.TurnAnswered && v.f.actsFor(v.d.owner(back.By), l.to)
-		return !own || back.At <= v.turn(l.to).Turn.At || back.At < c.At
+		postponed := v.f.markOf(l.from).Aside && v.d.usesRevision9() // back.At is then a date in the future
+		return !own || postponed || back.At <= v.turn(l.to).Turn.At || back.At < c.At
 	})
 }
 

@@ -341,6 +341,7 @@ func TestTeamStories(t *testing.T) {
 		{"clerk put-aside+", "(clerk) (other)"},
 		{"clerk put-aside, other urgent", unclaimed},
 		{"clerk put-aside, later", unclaimed},
+		{"clerk send doctor, doctor send expert, doctor reply+, expert reply+, clerk put-aside, doctor done", unclaimed},
 		{"clerk put-aside, other note+", unclaimed},
 		{"clerk put-aside, cli other comment", unclaimed},
 		{"clerk take, clerk put-aside, clerk resume", "clerk (other)"},

@@ -40,6 +40,7 @@ func (d *delta) left(r *departmentRecord, member owner, s stamp) {
 		}
 		return ends
 	})
+	d.exposeUnstaffed(r, member, s.at)
 	d.resumeCover(member, s) // a deputy may have had an absent person's fax as a member
 }
 
@@ -60,6 +61,9 @@ func (d *delta) returnOpenFaxes(person owner, s stamp) {
 		exposed := d.usesRevision9() && d.exposeTask(f, person, s.at)
 		return len(departments) > 0 || exposed
 	})
+	for _, r := range d.departmentsOf(person) {
+		d.exposeUnstaffed(r, person, s.at)
+	}
 }
 
 // exposeTask removes what would hide the task that a colleague has given to a person who can no longer act: the
@@ -69,15 +73,34 @@ func (d *delta) exposeTask(f *receivedRecord, person owner, now fax.Millis) bool
 		return false
 	}
 	f.Successors = nil
-	g := d.attendance().graphOf(f)
-	if t := g.turn(person); t != nil && !t.Aside && len(g.linksTo(person)) == 0 { // there is no asker to return it to
-		for i := range f.Turns {
-			if f.Turns[i].Aside {
-				f.Turns[i].resume(now)
-			}
-		}
+	if len(d.attendance().graphOf(f).linksTo(person)) == 0 { // there is no asker to return it to
+		d.wakeBeside(f, person, now)
 	}
 	return true
+}
+
+// exposeUnstaffed applies wakeBeside to the faxes of a department in which only a leaver has worked.
+func (d *delta) exposeUnstaffed(r *departmentRecord, leaver owner, now fax.Millis) {
+	a := d.attendance()
+	stays := func(m departmentMember) bool { return !m.Account.is(leaver) && a.staffs(m) }
+	if d.usesRevision9() && r.Department.Printer == "" && !slices.ContainsFunc(r.People, stays) {
+		d.editFaxesOf(r.owner(), []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool { return d.wakeBeside(f, r.owner(), now) })
+	}
+}
+
+// wakeBeside resumes the tasks that are put aside if one is due in a home where nobody works any longer, because
+// f is unassigned only after they have ended. It reports whether f has changed.
+func (d *delta) wakeBeside(f *receivedRecord, home owner, now fax.Millis) (changed bool) {
+	if f.markOf(home).Aside || d.attendance().waits(f, home) {
+		return false
+	}
+	for i, m := range f.Turns {
+		if m.Aside {
+			f.Turns[i].resume(now)
+			changed = true
+		}
+	}
+	return changed
 }
 
 // returnsTo returns the departments that take f back from a person: those of the person, if they have
@@ -96,6 +119,11 @@ func (d *delta) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 // returnFax takes f from a person. If that person had not finished it, it is open again for the
 // askers of the task, or else for the departments. The caller must store f.
 func (d *delta) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
+	for _, o := range filter(f.recipients(), owner.isPerson) {
+		if !slices.Contains(notTrash, f.stateIn(o).tray()) && d.usesRevision9() {
+			f.bypassAsker(o)
+		}
+	}
 	open := f.stateIn(person) == trayState{}
 	askers := slices.DeleteFunc(f.askersOf(person), d.attendance().absent)
 	if open && len(askers) > 0 && !f.isDeputy(person.Name) {
@@ -138,8 +166,8 @@ func (d *delta) returnTaken(f *receivedRecord, person owner) {
 	}
 }
 
-// bypassAsker stores what taskGraph.bypassAskers derives for a person who loses f. The new links have no
-// step, so nobody begins to wait because of them.
+// bypassAsker stores what taskGraph.bypassAskers derives for a person who loses or discards f. The new links
+// have no step, so nobody begins to wait because of them.
 func (f *receivedRecord) bypassAsker(person owner) {
 	above := filter(f.Handovers, func(h handover) bool { return h.Link && h.To.is(person) })
 	var handovers []handover

@@ -209,6 +209,9 @@ func (p *dossier) mayBeAnswered() bool {
 // forward sends a task to a colleague, or returns it to an asker.
 func (p *dossier) forward(who string, t task, to string, comments bool) {
 	i := slices.Index(t.askers, to)
+	if i >= 0 && t.from == to && p.worksFor(to, recent(t.askers, 0)) { // an earlier asker has asked again, as a deputy
+		i = len(t.askers) - 1
+	}
 	if i >= 0 {
 		t.askers = t.askers[:i+1]
 		p.giveBack(t, comments)
@@ -346,6 +349,7 @@ func (p *dossier) passOn(from, to string) {
 	for _, name := range p.members(from) {
 		p.remove(name, func(_ string, t task) bool { return t.holder == name })
 		p.bypass(name)
+		p.endRepliesTo(name)
 	}
 	for i := range p.tasks {
 		p.tasks[i].home = to
@@ -356,11 +360,6 @@ func (p *dossier) passOn(from, to string) {
 
 // lose returns the tasks that a leaver holds or waits for. Only a personal fax stays with a blocked person.
 func (p *dossier) lose(name string) {
-	if p.homes[0] == name && slices.ContainsFunc(p.tasks, func(t task) bool { return t.holder == name && t.back && !t.aside }) {
-		for i := range p.tasks {
-			p.tasks[i].aside = false
-		}
-	}
 	if p.sender != "" || p.homes[0] == name {
 		return
 	}
@@ -381,6 +380,19 @@ func (p *dossier) lose(name string) {
 	}
 	p.endRepliesTo(name)
 	p.forget(name)
+}
+
+// wakeBeside resumes all tasks if one is due in the home of a leaver, where nobody works any longer.
+func (p *dossier) wakeBeside(leaver, department string) {
+	due := func(t task) bool {
+		unclaimed, returned := t.home == department && t.holder == "", t.home == leaver && t.holder == leaver && t.back
+		return (unclaimed || returned) && !t.aside && !p.staffed(t.home)
+	}
+	if slices.ContainsFunc(p.tasks, due) {
+		for i := range p.tasks {
+			p.tasks[i].aside = false
+		}
+	}
 }
 
 // endRepliesTo notes that a person no longer has the fax, and so cannot get a reply to a returned task.

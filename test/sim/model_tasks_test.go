@@ -162,12 +162,14 @@ func (s *shift) changeStaff() {
 			if slices.Contains(f.homes, teamMembers[name]) && !slices.Contains(f.outsiders, name) {
 				f.lose(name)
 			}
+			f.wakeBeside(name, teamMembers[name])
 		}
 	default:
 		s.note(name + " blocked")
 		s.setBlocked(name, true)
 		for _, f := range s.faxes {
 			f.lose(name)
+			f.wakeBeside(name, s.department[name])
 		}
 	}
 }

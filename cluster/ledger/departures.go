@@ -73,7 +73,7 @@ func (d *delta) exposeTask(f *receivedRecord, person owner, now fax.Millis) bool
 		return false
 	}
 	f.Successors = nil
-	if len(d.attendance().graphOf(f).linksTo(person)) == 0 { // there is no asker to return it to
+	if f.isFor(person) && len(d.attendance().graphOf(f).linksTo(person)) == 0 { // the task has returned to nobody
 		d.wakeBeside(f, person, now)
 	}
 	return true

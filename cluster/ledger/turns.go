@@ -148,7 +148,7 @@ func (a attendance) waits(f *receivedRecord, o owner) bool {
 	if len(f.Assigned) == 0 {
 		return false
 	}
-	stuck := func(holder owner) bool { return a.canAct(f, holder) && a.stranded(holder) && !a.handedOver(f, holder) }
+	stuck := func(holder owner) bool { return a.isStuck(f, holder) }
 	dropped := func(m turnMark) bool {
 		return containsOwner(m.Took, o) && m.Step > f.markOf(o).Step && (!a.canAct(f, m.Owner) || stuck(m.Owner))
 	}
@@ -158,6 +158,25 @@ func (a attendance) waits(f *receivedRecord, o owner) bool {
 	}
 	works := func(person owner) bool { return a.worksFor(f, person, o) }
 	return a.handedOver(f, o) || o.isDepartment() && slices.ContainsFunc(f.recipients()[:len(f.Assigned)], works)
+}
+
+// isStuck reports whether a stranded person has a task of f, which may have returned from others who are stranded.
+func (a attendance) isStuck(f *receivedRecord, person owner) bool {
+	chain := []owner{person}
+	for i := 0; i < len(chain); i++ {
+		if !a.canAct(f, chain[i]) || !a.stranded(chain[i]) {
+			continue
+		}
+		if !a.handedOver(f, chain[i]) {
+			return true
+		}
+		for _, h := range f.Handovers {
+			if h.suspends(f, chain[i]) && a.d.usesRevision9() {
+				chain = union(chain, []owner{h.To})
+			}
+		}
+	}
+	return false
 }
 
 // worksFor reports whether o is a department for which a person is dealing with f.

@@ -142,7 +142,7 @@ func (p *dossier) lists(who string) (inbox, waiting bool) {
 	unassigned := len(p.tasks) > 0
 	for _, t := range p.combined() {
 		t = p.current(t)
-		if !p.staffed(cmp.Or(t.holder, t.home)) {
+		if !p.staffed(cmp.Or(t.holder, t.home)) && (p.sender == "" || p.blocked[p.sender]) { // a sender keeps a failed fax
 			continue
 		}
 		unassigned = false

@@ -45,6 +45,9 @@ func startDraft(t *testing.T, env ...string) (b *browser, north *node, south str
 	waitUntil(t, "the last change is saved", appearTimeout, func() bool {
 		return b.script(`fetch(location.href).then(a => a.text()).then(page => String(page.includes("We meet in room")))`) == "true"
 	})
+	waitUntil(t, "south and west have a quorum without north", readyTimeout, func() bool {
+		return strings.Count(l.mustRun(t, "faxmeshd", "status", "--data", "south"), " voter ") == 2
+	})
 	return b, north, "http://" + other + ":7480"
 }
 

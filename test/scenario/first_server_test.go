@@ -38,15 +38,16 @@ func TestThreeHosts(t *testing.T) {
 	}
 	out := startOutsideWorld(t)
 	deb := buildPackage(t, binDir, "1")
-	tab := startChromium(t, chromedp.IgnoreCertErrors)
 
+	// A new network interface makes Chromium abort its requests, so the hosts boot first.
 	north := bootHost(t, "north", "10.9.0.11", deb)
+	south, west := bootHost(t, "south", "10.9.0.12", deb), bootHost(t, "west", "10.9.0.13", deb)
+	tab := startChromium(t, chromedp.IgnoreCertErrors)
 	b := tab(north.install(t), 1280, 900)
 	b.followChecklist(lanIP, clinicNumber, trunkSecret)
 	out.faxToClinic(t)
 	north.run(t, fmt.Sprintf("echo %q >phrase; faxmeshd restore --check --passphrase-file phrase $(ls /var/lib/faxmesh/backups/*/*.backup | tail -n 1)", backupSecret))
 
-	south, west := bootHost(t, "south", "10.9.0.12", deb), bootHost(t, "west", "10.9.0.13", deb)
 	southURL := south.join(t, b.joinCommand(), "Munich")
 	west.join(t, b.joinCommand(), "Cologne")
 	south.awaitStatus(t, "three voters and no warning", func(s string) bool { return strings.Count(s, " voter ") == 2 && !strings.Contains(s, "WARNING") })

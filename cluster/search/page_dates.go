@@ -156,3 +156,28 @@ func eachDate(words []string, fn func(d date, first, last int)) {
 		}
 	}
 }
+
+// WrittenDate is a valid date in a text.
+type WrittenDate struct {
+	Days        []time.Time // those that it may mean, in UTC; 3/4/1961 has two
+	First, Last int         // the indexes of its words
+	NoCentury   bool        // the year has two digits
+}
+
+// Dates returns the dates in words. A year without a century is the latest that is not after thisYear.
+func Dates(words []string, thisYear int) (all []WrittenDate) {
+	eachDate(words, func(d date, first, last int) {
+		if !d.valid() {
+			return
+		}
+		if len(all) == 0 || all[len(all)-1].Last != last {
+			all = append(all, WrittenDate{First: first, Last: last, NoCentury: d.year < 100})
+		}
+		if d.year < 100 {
+			d.year = thisYear - (thisYear-d.year)%100
+		}
+		written := &all[len(all)-1]
+		written.Days = append(written.Days, time.Date(d.year, time.Month(d.month), d.day, 0, 0, 0, 0, time.UTC))
+	})
+	return all
+}

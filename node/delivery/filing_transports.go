@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/hl7"
+	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
 // paperTime returns the timeout for sending a message of the given size and getting its confirmation.
@@ -70,11 +71,11 @@ func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax
 	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(len(body)))
 	switch {
 	case status/100 == 4 && !slices.Contains(notAboutPaper, status):
-		return "", paperRefusal{statusText(status), reasonIn(response)}
+		return "", paperRefusal{httpout.StatusText(status), reasonIn(response)}
 	case err != nil && status == 0 && !errors.As(err, &excluded{}):
 		return "", Uncertain(err)
 	}
-	return statusText(status), err
+	return httpout.StatusText(status), err
 }
 
 // reasonIn returns the text of an error response: the message in a JSON object, as of RFC 9457, or else the body

@@ -6,26 +6,22 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptrace"
-	"net/netip"
 	"net/url"
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
 // webhooks sends each event as a signed HTTP request, following Standard Webhooks 1.0.
@@ -47,33 +43,12 @@ const (
 )
 
 func prepareWebhook(address string) (secret string, err error) {
-	if _, err := webhookAddress(address); err != nil {
+	if _, err := httpout.ParseURL(address); err != nil {
 		return "", err
 	}
 	var b [secretLen]byte
 	rand.Read(b[:]) // never fails
 	return SecretPrefix + base64.StdEncoding.EncodeToString(b[:]), nil
-}
-
-// webhookAddress parses a webhook URL. Plain HTTP is allowed only for loopback.
-func webhookAddress(address string) (*url.URL, error) {
-	u, err := url.Parse(address)
-	switch {
-	case err != nil || u.Host == "" || u.Hostname() == "":
-		return nil, fax.Errorf(fax.Invalid, "%.80q is not a valid URL; expected one like https://example.org/faxes", address)
-	case u.User != nil:
-		return nil, fax.Errorf(fax.Invalid, "remove the user name and password from the URL, and give them as the header Authorization: Basic USER:PASSWORD")
-	case u.Fragment != "":
-		return nil, fax.Errorf(fax.Invalid, "remove the fragment #%.40s from the URL; it is never sent to the server", u.Fragment)
-	case u.Scheme == "https":
-		return u, nil
-	case u.Scheme != "http":
-		return nil, fax.Errorf(fax.Invalid, "a webhook URL must start with https://, not %.40s", u.Scheme)
-	}
-	if ip, err := netip.ParseAddr(u.Hostname()); err == nil && ip.Unmap().IsLoopback() || strings.EqualFold(u.Hostname(), "localhost") {
-		return u, nil
-	}
-	return nil, fax.Errorf(fax.Invalid, "http:// is allowed only for the same machine, as in http://127.0.0.1:8000/; use https://")
 }
 
 // Post makes one attempt to send an event to a webhook. Any 2xx status is success.
@@ -101,14 +76,14 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return statusText(status), nil
+	return httpout.StatusText(status), nil
 }
 
 // postJSON sends body to address, with the ID, signature and authorization header of a. It returns the status and
 // the first maxResponse bytes of the response, also with an error. The status is 0 if there was no response.
 // The error is nil only for a 2xx status, and its type tells the queue how to retry.
 func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeout time.Duration) (status int, response []byte, err error) {
-	u, err := webhookAddress(address)
+	u, err := httpout.ParseURL(address)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -123,7 +98,7 @@ func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeo
 	if err := authorize(request, a); err != nil {
 		return 0, nil, unavailable{err}
 	}
-	answer, err := httpClient(u.Scheme == "http", a.Destination.CA).Do(request)
+	answer, err := httpout.NewClient(u, a.Destination.CA).Do(request)
 	if err != nil && !connected.Load() {
 		return 0, nil, unavailable{excluded{transportError(ctx, err, timeout)}}
 	} else if err != nil {
@@ -134,13 +109,9 @@ func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeo
 	return answer.StatusCode, response, statusError(answer)
 }
 
-func statusText(status int) string {
-	return strings.TrimSpace(fmt.Sprintf("%d %s", status, http.StatusText(status)))
-}
-
 // statusError classifies the status of a response. It returns nil for 2xx.
 func statusError(answer *http.Response) error {
-	status := statusText(answer.StatusCode)
+	status := httpout.StatusText(answer.StatusCode)
 	refusal := postponed{fmt.Errorf("the receiver returned %s", status), retryAfter(answer.Header.Get("Retry-After"), time.Now())}
 	switch code := answer.StatusCode; {
 	case code/100 == 2:
@@ -184,30 +155,6 @@ func transportError(ctx context.Context, err error, timeout time.Duration) error
 		err = inner.Err
 	}
 	return fmt.Errorf("the receiver cannot be reached: %.*v", maxOutput, err) // the error may quote the response
-}
-
-// httpClient returns a client that neither reuses connections nor follows redirects. If
-// loopbackOnly is set, it refuses hosts that resolve to other addresses.
-// ca is fax.Destination.CA.
-func httpClient(loopbackOnly bool, ca string) *http.Client {
-	dialer := &net.Dialer{}
-	t := &http.Transport{Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext, DisableKeepAlives: true, ForceAttemptHTTP2: true, MaxResponseHeaderBytes: maxResponse}
-	if ca != "" {
-		t.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
-		t.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(ca)) // an empty pool trusts nobody
-	}
-	if loopbackOnly {
-		t.Proxy = nil
-		dialer.Control = func(_, address string, _ syscall.RawConn) error { return onThisMachine(address) }
-	}
-	return &http.Client{Transport: t, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-}
-
-func onThisMachine(address string) error {
-	if to, err := netip.ParseAddrPort(address); err != nil || !to.Addr().Unmap().IsLoopback() {
-		return fmt.Errorf("plain HTTP to %s is refused, because it is not a loopback address; use https://", address)
-	}
-	return nil
 }
 
 func signedRequest(ctx context.Context, u *url.URL, d ledger.Delivery, body []byte, now time.Time) (*http.Request, error) {

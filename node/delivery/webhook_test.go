@@ -17,6 +17,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
 func TestWebhookAddress(t *testing.T) {
@@ -34,11 +35,6 @@ func TestWebhookAddress(t *testing.T) {
 	for _, kind := range []string{ledger.KindPrinter, "none"} {
 		if _, err := Prepare(kind, "https://example.org"); err == nil {
 			t.Errorf("there are destinations of the kind %s", kind)
-		}
-	}
-	for address, stays := range map[string]bool{"127.0.0.1:80": true, "[::1]:80": true, "[::ffff:127.0.0.1]:80": true, "10.0.0.1:80": false, "[fe80::1]:80": false, "x": false} {
-		if err := onThisMachine(address); (err == nil) != stays {
-			t.Errorf("%s: %v", address, err)
 		}
 	}
 }
@@ -93,7 +89,7 @@ func TestPost(t *testing.T) {
 
 // Each attempt has a new timestamp, so that receivers can detect replays.
 func TestTimestamp(t *testing.T) {
-	u, err := webhookAddress("http://127.0.0.1:1/")
+	u, err := httpout.ParseURL("http://127.0.0.1:1/")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func (c *Client) FilingDestinations(ctx context.Context) ([]fax.FilingDestinatio
 
 // PutFilingDestination adds or replaces a destination. It returns a webhook's signing secret if that is new.
 func (c *Client) PutFilingDestination(ctx context.Context, change fax.FilingDestinationChange) (secret string, err error) {
-	answer, err := ask(ctx, c, wire.AskPutFilingDestination, &wire.PutFilingDestination{Change: change})
+	answer, err := ask(ctx, c, wire.AskPutFilingDestination, &wire.PutFilingDestination{Change: change, Complete: true})
 	return answer.Token, err
 }
 
@@ -44,4 +44,20 @@ func (c *Client) DropFilingDestination(ctx context.Context, name string) error {
 func (c *Client) TestFilingDestination(ctx context.Context, name string, fields map[string]string) (fax.Delivery, error) {
 	answer, err := ask(ctx, c, wire.AskTestFilingDestination, &wire.TestFiling{Name: name, Fields: fields})
 	return answer.Delivery, err
+}
+
+// FilingLookups lists the lookups of all destinations. It is for administrators.
+func (c *Client) FilingLookups(ctx context.Context) ([]fax.FilingLookup, error) {
+	return collect(ctx, c, wire.AskFilingLookups, &wire.Done{})
+}
+
+// PutFilingLookup sets or removes the lookup of a destination.
+func (c *Client) PutFilingLookup(ctx context.Context, change fax.FilingLookupChange) error {
+	return do(ctx, c, wire.AskPutFilingLookup, &wire.PutFilingLookup{Change: change})
+}
+
+// TestFilingLookup searches with the lookup of a destination as a clerk would, and reports each request.
+func (c *Client) TestFilingLookup(ctx context.Context, name, search string) (fax.LookupTest, error) {
+	answer, err := ask(ctx, c, wire.AskTestFilingLookup, &wire.TestFilingLookup{Name: name, Search: search})
+	return answer.Test, err
 }

@@ -2,10 +2,12 @@ package node
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -112,5 +114,49 @@ func TestFilingByWebhook(t *testing.T) {
 		w.stop("south")
 		c.await(c.file(2, "Müller"), fax.DeliveryDone)
 		c.await(stuck, fax.DeliveryPending)
+	})
+}
+
+// A search is on record without its text. An outage raises an alarm, which ends without another search.
+func TestLookupOutage(t *testing.T) {
+	ground.Long(t)
+	var down atomic.Bool
+	records := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if down.Load() {
+			w.WriteHeader(http.StatusBadGateway)
+		}
+		fmt.Fprint(w, `[{"number":"7","name":"Quinn"}]`)
+	}))
+	t.Cleanup(records.Close)
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
+		v, admin := must(w.nodes["north"].Desk().Login(testContext(t), fax.Login{Account: "admin", Password: password}))(t), w.login("north", "admin")
+		to := fax.FilingDestination{Name: "records", Kind: fax.KindWebhook, Address: records.URL, Everybody: true}
+		to.Fields = []fax.FilingField{{Name: "Patient"}}
+		must(admin.PutFilingDestination(testContext(t), fax.FilingDestinationChange{FilingDestination: to}))(t)
+		l := fax.FilingLookup{Destination: "records", URL: records.URL + "?n={number}&s={name}", Fill: []string{"Patient=number"}}
+		must(0, admin.PutFilingLookup(testContext(t), fax.FilingLookupChange{FilingLookup: l}))(t)
+		received := fax.ReceivedFax{ID: "paper", Node: "north", At: fax.At(time.Now()), Assigned: []string{"admin"}}
+		must(w.nodes["north"].Cluster().Propose(testContext(t), ledger.Receive{Fax: received}))(t)
+		must(v.SearchPeople(testContext(t), "paper", "records", "Quinn"))(t)
+
+		down.Store(true)
+		if _, err := v.SearchPeople(testContext(t), "paper", "records", "Quinn"); fax.KindOf(err) != fax.Unavailable {
+			t.Errorf("a search during the outage returns %v", err)
+		}
+		source := fax.AlarmSource{Kind: fax.AlarmLookup, Node: "north", Subject: "records"}
+		if a := awaitAlarm(t, admin, source, true); !strings.Contains(a.Text, "502") {
+			t.Errorf("the alarm reads %q", a.Text)
+		}
+		down.Store(false)
+		awaitAlarm(t, admin, source, false)
+		var searches []string
+		for a, err := range w.nodes["north"].Cluster().Ledger().WholeActivity() {
+			if err != nil || strings.Contains(a.Detail, "Quinn") || a.What == "search-records" {
+				searches = append(searches, fmt.Sprintln(a.Who, a.Object, a.Detail, err))
+			}
+		}
+		if want := []string{"admin paper records: 1 <nil>\n"}; !slices.Equal(searches, want) {
+			t.Errorf("the activity record has %q, want %q", searches, want)
+		}
 	})
 }

@@ -18,8 +18,10 @@ const maxKept = 100
 // Read returns the configuration of c, in the stable order in which the cluster lists it.
 func Read(ctx context.Context, c Cluster) (f File, err error) {
 	f, err = readFor(ctx, c, nil)
-	if len(f[destinationsSection.name]) == 0 { // the previous release can then read the file
-		delete(f, destinationsSection.name)
+	for _, s := range []*section{destinationsSection, lookupsSection} {
+		if len(f[s.name]) == 0 { // earlier releases can then read the file
+			delete(f, s.name)
+		}
 	}
 	return f, err
 }
@@ -32,7 +34,7 @@ func readFor(ctx context.Context, c Cluster, wanted File) (f File, err error) {
 			continue
 		}
 		f[s.name], err = s.list(ctx, c)
-		if (s == nodeSettingsSection || s == destinationsSection) && fax.KindOf(err) == fax.Unsupported {
+		if (s == nodeSettingsSection || s == destinationsSection || s == lookupsSection) && fax.KindOf(err) == fax.Unsupported {
 			delete(f, s.name) // an older node
 		} else if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.name, err)
@@ -230,6 +232,7 @@ func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (d
 	done, changes = len(changes)-len(rest), rest
 	// A policy rule may be valid only after a later one, as with the two ends of a port range.
 	// A number that moves between a person and a department is free only after its removal.
+	// A field for the number can go only after its lookup has changed.
 	for len(changes) > 0 {
 		var postponed []fax.ConfigurationChange
 		var refusal error
@@ -238,6 +241,7 @@ func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (d
 			case err == nil:
 				done++
 			case change.Section == "policy" && fax.KindOf(err) == fax.Invalid,
+				change.Section == destinationsSection.name && fax.KindOf(err) == fax.Conflict,
 				(change.Section == "routes" || change.Section == "departments" && change.Takes == "") && fax.KindOf(err) == fax.Conflict:
 				postponed, refusal = append(postponed, change), cmp.Or(refusal, explain(change, err))
 			default:

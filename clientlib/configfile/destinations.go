@@ -50,7 +50,11 @@ var destinationsSection = define(section{
 })
 
 // filingFields describes the entries under a destination's key "fields".
-var filingFields = &section{required: []string{"name"}, fresh: func() any { return new(fax.FilingField) }}
+var filingFields = &section{
+	required: []string{"name"},
+	omit:     []string{"filled_with"},
+	fresh:    func() any { return new(fax.FilingField) },
+}
 
 func decodeFilingFields(list *yaml.Node, to *[]fax.FilingField) error {
 	if list.Kind != yaml.SequenceNode {

@@ -15,7 +15,7 @@ func example(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	destinations, err := os.ReadFile("testdata/destinations.yaml") // the script filing of cmd/faxmesh applies this section
+	destinations, err := os.ReadFile("testdata/destinations.yaml") // the scripts filing and lookup of cmd/faxmesh apply these
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -245,6 +245,7 @@ var sections = []*section{
 		},
 	}),
 	destinationsSection,
+	lookupsSection,
 	nodeSettingsSection,
 }
 

@@ -27,11 +27,12 @@ const (
 	AlarmStorage     AlarmKind = "storage"     // the object store is unavailable, read-only or keeps versions
 
 	AlarmHousekeeping AlarmKind = "housekeeping" // a background task, which is the subject, keeps failing
+	AlarmLookup       AlarmKind = "lookup"       // a records system does not answer the lookup of a destination
 	AlarmRelease      AlarmKind = "release"      // a node cannot work, because another one's release is too old
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping, AlarmRelease}
+var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping, AlarmRelease, AlarmLookup}
 
 // Remedy returns the section of the manual that explains how to end an alarm of this kind, as a
 // URL relative to the address of the web client.

@@ -43,6 +43,9 @@ type Paper struct {
 	Destination string            `msgpack:"d,omitempty" json:"destination,omitempty"`
 	Fields      map[string]string `msgpack:"f,omitempty" json:"fields,omitempty"` // the values, by the name of their field
 	Title       string            `msgpack:"t,omitempty" json:"title,omitempty"`  // a new title for the fax or part
+
+	// Shown, if set, is the person whom the user has chosen. The lookup must still return the same name and date of birth.
+	Shown *FoundPerson `msgpack:"-" json:"-"`
 }
 
 // FieldValue is the value of a FilingField.

@@ -2,10 +2,8 @@ package fax
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strings"
 	"unicode"
@@ -38,16 +36,6 @@ type FilingDestination struct {
 	HeaderName string `msgpack:"h,omitempty" json:"header_name,omitempty"`
 }
 
-// FilingField is a value that a destination needs with each paper, such as a patient number.
-type FilingField struct {
-	Name     string   `msgpack:"n" json:"name"`                         // shown to the user
-	Pattern  string   `msgpack:"p,omitempty" json:"pattern,omitempty"`  // a regular expression (RE2) for the whole value
-	Example  string   `msgpack:"x,omitempty" json:"example,omitempty"`  // explains the pattern to the user
-	Choices  []string `msgpack:"c,omitempty" json:"choices,omitempty"`  // the possible values, instead of a pattern
-	Optional bool     `msgpack:"o,omitempty" json:"optional,omitempty"` // the value may be empty
-	HL7      string   `msgpack:"h,omitempty" json:"hl7,omitempty"`      // the position in an HL7 message, such as PID-3 or PID-5.2
-}
-
 // FilingDestinationChange adds or replaces a destination.
 type FilingDestinationChange struct {
 	FilingDestination `msgpack:",inline"`
@@ -58,6 +46,8 @@ type FilingDestinationChange struct {
 	Header *string `msgpack:"hd,omitempty" json:"header,omitempty"`
 	// NewSecret replaces the secret that signs the requests to a webhook.
 	NewSecret bool `msgpack:"ns,omitempty" json:"new_secret,omitempty"`
+	// FromOlderClient keeps the stored values of the settings that release 0.8 lacks. The server sets it.
+	FromOlderClient bool `msgpack:"-" json:"-"`
 }
 
 // Limits on the fields of a destination.
@@ -114,76 +104,28 @@ func isLine(text string, limit int) bool {
 	return text != "" && len(text) <= limit && utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl)
 }
 
-func (f FilingField) check() error {
-	_, err := regexp.Compile(f.Pattern)
-	syntaxErr, _ := errors.AsType[*syntax.Error](err)
-	switch {
-	case !isLine(f.Name, MaxFieldName) || strings.ContainsAny(f.Name, "={}"):
-		return Errorf(Invalid, "the field name %.60q is invalid; use 1 to %d bytes without = and braces", f.Name, MaxFieldName)
-	case len(f.Pattern) > MaxFieldValue:
-		return Errorf(Invalid, "%s: the pattern must be a regular expression of at most %d bytes, such as [0-9]{7}", f.Name, MaxFieldValue)
-	case syntaxErr != nil:
-		return Errorf(Invalid, "%s: the pattern is invalid at %q (%s); use RE2 syntax, which has no lookahead, lookbehind or backreferences", f.Name, syntaxErr.Expr, syntaxErr.Code)
-	case f.Pattern != "" && len(f.Choices) > 0:
-		return Errorf(Invalid, "%s: give either a pattern or choices", f.Name)
-	case len(f.Choices) > MaxFieldChoices || slices.ContainsFunc(f.Choices, func(c string) bool { return !isLine(c, MaxFieldValue) }):
-		return Errorf(Invalid, "%s: give at most %d choices of 1 to %d bytes", f.Name, MaxFieldChoices, MaxFieldValue)
-	case f.Example != "" && f.Matcher()(f.Example) == "":
-		return Errorf(Invalid, "%s: the example is not a valid value", f.Name)
-	}
-	return nil
-}
-
-// Matcher returns a function that returns text as a value of f, or "" if it does not fit. Choices ignore case.
-func (f FilingField) Matcher() func(text string) string {
-	pattern, err := regexp.Compile(`^(?:` + cmp.Or(f.Pattern, ".*") + `)$`)
-	choices := map[string]string{}
-	for _, c := range f.Choices {
-		choices[Fold(c)] = c
-	}
-	return func(text string) string {
-		switch {
-		case len(choices) > 0:
-			return choices[Fold(text)]
-		case err == nil && pattern.MatchString(text):
-			return text
+// Texts returns the entered texts without surrounding space, under the names of t's fields as t spells them.
+func (t FilingDestination) Texts(entered map[string]string) (texts map[string]string, errs FieldErrors) {
+	texts = map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(entered)) {
+		i := slices.IndexFunc(t.Fields, func(f FilingField) bool { return Fold(f.Name) == Fold(name) })
+		twice := false
+		if i >= 0 {
+			_, twice = texts[t.Fields[i].Name]
+			texts[t.Fields[i].Name] = strings.TrimSpace(entered[name])
 		}
-		return ""
+		if i < 0 || twice {
+			errs = append(errs, FieldError{Field: name, Err: Errorf(Invalid, "%s has no such field, or it is given twice", t.Name)})
+		}
 	}
-}
-
-// value returns the value for which the user has typed text.
-func (f FilingField) value(text string) (string, error) {
-	switch {
-	case text == "" && f.Optional:
-		return "", nil
-	case text == "":
-		return "", Errorf(Invalid, "enter a value")
-	case !isLine(text, MaxFieldValue):
-		return "", Errorf(Invalid, "use one line of at most %d bytes", MaxFieldValue)
-	}
-	value := f.Matcher()(text)
-	switch {
-	case value != "":
-		return value, nil
-	case len(f.Choices) > 0:
-		return "", Errorf(Invalid, "choose one of: %s", strings.Join(f.Choices, ", "))
-	}
-	return "", Errorf(Invalid, "the value must have the form %s", cmp.Or(f.Example, f.Pattern))
+	return texts, errs
 }
 
 // Values validates the texts that were entered for t's fields. It returns the values in the order of the fields.
 func (t FilingDestination) Values(entered map[string]string) (values []FieldValue, errs FieldErrors) {
-	texts := map[string]string{}
-	for _, name := range slices.Sorted(maps.Keys(entered)) {
-		_, twice := texts[Fold(name)]
-		if twice || !slices.ContainsFunc(t.Fields, func(f FilingField) bool { return Fold(f.Name) == Fold(name) }) {
-			errs = append(errs, FieldError{Field: name, Err: Errorf(Invalid, "%s has no such field, or it is given twice", t.Name)})
-		}
-		texts[Fold(name)] = strings.TrimSpace(entered[name])
-	}
+	texts, errs := t.Texts(entered)
 	for _, f := range t.Fields {
-		value, err := f.value(texts[Fold(f.Name)])
+		value, err := f.Value(texts[f.Name])
 		if err != nil {
 			errs = append(errs, FieldError{Field: f.Name, Err: err})
 		}

@@ -13,6 +13,11 @@ var (
 		"returns any new signing secret")
 	AskDropFilingDestination = once[DestinationByName, Done]("drop-filing-destination", administrators)
 	AskTestFilingDestination = once[TestFiling, FilingTested]("test-filing-destination", administrators)
+
+	AskFilingLookups   = list[Done]("filing-lookups", (*FilingLookupList).items, administrators)
+	AskPutFilingLookup = once[PutFilingLookup, Done]("put-filing-lookup", Who{fax.MayAdminister, fax.ScopeView},
+		"sets or removes the lookup of a destination")
+	AskTestFilingLookup = once[TestFilingLookup, FilingLookupTested]("test-filing-lookup", Who{fax.MayAdminister, fax.ScopeView})
 )
 
 // FileFax files a received fax. It needs an idempotency key, because clients retry it.
@@ -63,6 +68,8 @@ func (l *FilingDestinationList) Check() error {
 // PutFilingDestination adds or replaces a destination for filing.
 type PutFilingDestination struct {
 	Change fax.FilingDestinationChange `msgpack:"c"`
+	// Complete is set since release 0.9. Without it, the settings that release 0.8 lacks keep their values.
+	Complete bool `msgpack:"w,omitempty"`
 }
 
 // Check implements Message.
@@ -84,3 +91,48 @@ type FilingTested struct {
 
 // Check implements Message.
 func (a *FilingTested) Check() error { return (&DeliveryList{[]fax.Delivery{a.Delivery}}).Check() }
+
+// FilingLookupList is one batch of lookups.
+type FilingLookupList struct {
+	Lookups []fax.FilingLookup `msgpack:"i"`
+}
+
+func (l *FilingLookupList) items() *[]fax.FilingLookup { return &l.Lookups }
+
+// Check implements Message.
+func (l *FilingLookupList) Check() error {
+	var f validator
+	for _, lookup := range l.Lookups {
+		f.text("the destination's name", lookup.Destination, fax.MaxName)
+	}
+	return f.err
+}
+
+// PutFilingLookup sets or removes the lookup of a destination.
+type PutFilingLookup struct {
+	Change fax.FilingLookupChange `msgpack:"c"`
+}
+
+// Check implements Message.
+func (q *PutFilingLookup) Check() error { return fax.CheckName("destination", q.Change.Destination) }
+
+// TestFilingLookup searches with the lookup of a destination.
+type TestFilingLookup struct {
+	Name   string `msgpack:"n"`
+	Search string `msgpack:"s"` // as a clerk would type it
+}
+
+// Check implements Message.
+func (q *TestFilingLookup) Check() error { return fax.CheckName("destination", q.Name) }
+
+// FilingLookupTested is the response to TestFilingLookup.
+type FilingLookupTested struct {
+	Test fax.LookupTest `msgpack:"t"`
+}
+
+// Check implements Message.
+func (a *FilingLookupTested) Check() error {
+	var f validator
+	f.text("the node's name", a.Test.Node, fax.MaxName)
+	return f.err
+}

@@ -201,6 +201,8 @@ var commandTable = [...]*commandType{
 	510: row[EditDestination](quorumOnly, changingWebhooks, MaxCommand),
 	520: row[PutApplication](quorumOnly, changingAccounts, MaxCommand),
 	521: row[PutApplicationToken](quorumOnly, changingAccounts, MaxCommand),
+
+	560: row[PutFilingLookup](quorumOnly, changingDestination, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -145,6 +145,10 @@ func neededFor(c Command) int {
 	switch c := c.(type) {
 	case FinishUpgrade:
 		need(max(Revision8, c.Level), c.Level != 0)
+	case PutFilingDestination:
+		for _, f := range c.Destination.Fields {
+			need(Revision9, len(f.Labels) > 0 || f.Date != "" || f.FilledWith != "")
+		}
 	case WithdrawFax:
 		need(Revision9, c.Release)
 	case RecallFax:

@@ -17,6 +17,8 @@ type FilingDestination struct {
 type filingDestinationRecord struct {
 	FilingDestination `msgpack:",inline"`
 	Users             []owner `msgpack:"u,omitempty"` // the departments, so that a later namesake inherits nothing
+
+	Lookup *FilingLookup `msgpack:"lk,omitempty"`
 }
 
 // PutFilingDestination adds or replaces a destination. Pending filings go to its new address.
@@ -39,10 +41,14 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.Exists, "the destination %q already exists", old.Name)
 	case old != nil:
 		r.Name = old.Name // filings refer to this spelling
+		r.Lookup = old.Lookup
 	case d.size(inFilingDestinations, "") >= fax.MaxDestinations:
 		return nil, fax.Errorf(fax.Busy, "the limit of %d destinations is reached; remove some", fax.MaxDestinations)
 	case len(departments) == 0 && !r.Everybody:
 		return nil, fax.Errorf(fax.Invalid, "name the departments that may use the destination, or allow it for everybody")
+	}
+	if err := r.fitLookup(); err != nil {
+		return nil, err
 	}
 	for _, department := range departments {
 		r.Users = append(r.Users, department.owner())

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"net/http"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -16,6 +17,11 @@ type Suggestions struct {
 // TestPaper is a request to test a destination.
 type TestPaper struct {
 	Fields map[string]string `json:"fields,omitempty"` // by name; an omitted field is TEST, or its first choice
+}
+
+// PersonSearch is a search in a records system.
+type PersonSearch struct {
+	Search string `json:"search"` // a number, or three letters of a surname with an optional given name and date of birth
 }
 
 var filingOperations = []operation{
@@ -32,6 +38,31 @@ var filingOperations = []operation{
 		handle: jsonResult(func(c *call) (Suggestions, error) {
 			found, state, err := c.visit.SuggestFields(c.Context(), c.PathValue("id"), c.PathValue("name"))
 			return Suggestions{append([]fax.FieldSuggestion{}, found...), state}, err
+		}),
+	},
+	{
+		Method: http.MethodGet, Path: "/faxes/{id}/people/{name}", ID: "listCandidates",
+		Says:   "List the people in the records system of the named destination whom the pages of a received fax name.",
+		Answer: fax.FoundPeople{},
+		handle: jsonResult(func(c *call) (fax.FoundPeople, error) {
+			found, err := c.visit.Candidates(c.Context(), c.PathValue("id"), c.PathValue("name"), 0)
+			found.People = append([]fax.FoundPerson{}, found.People...)
+			return found, err
+		}),
+	},
+	{
+		Method: http.MethodPost, Path: "/faxes/{id}/people/{name}", ID: "searchPeople",
+		Says:   "Search the records system of the named destination for the person of a received fax.",
+		Body:   PersonSearch{},
+		Answer: fax.FoundPeople{},
+		handle: jsonResult(func(c *call) (fax.FoundPeople, error) {
+			var q PersonSearch
+			if err := c.read(&q); err != nil {
+				return fax.FoundPeople{}, err
+			}
+			found, err := c.visit.SearchPeople(c.Context(), c.PathValue("id"), c.PathValue("name"), q.Search)
+			found.People = append([]fax.FoundPerson{}, found.People...)
+			return found, err
 		}),
 	},
 	{
@@ -79,6 +110,52 @@ var filingOperations = []operation{
 			return c.visit.TestFilingDestination(c.Context(), c.PathValue("name"), q.Fields)
 		}),
 	},
+	{
+		Method: http.MethodGet, Path: "/lookups", ID: "listLookups",
+		Says:   "List the lookups of all destinations, without their secrets.",
+		Answer: Page[fax.FilingLookup]{},
+		handle: fullList(func(c *call) ([]fax.FilingLookup, error) { return c.visit.FilingLookups(c.Context()) }),
+	},
+	{
+		Method: http.MethodPut, Path: "/lookups/{name}", ID: "putLookup",
+		Says:   "Set the lookup of the named destination. Papers can then be filed only under numbers that it confirms.",
+		Body:   fax.FilingLookupChange{},
+		handle: noContent((*call).putLookup),
+	},
+	{
+		Method: http.MethodDelete, Path: "/lookups/{name}", ID: "deleteLookup",
+		Says: "Remove the lookup of the named destination.",
+		handle: noContent(func(c *call) error {
+			return c.visit.PutFilingLookup(c.Context(), fax.FilingLookupChange{FilingLookup: fax.FilingLookup{Destination: c.PathValue("name")}})
+		}),
+	},
+	{
+		Method: http.MethodPost, Path: "/lookups/{name}/test", ID: "testLookup",
+		Says:   "Search with the lookup of the named destination, and report each request. The test has passed unless failure is set.",
+		Body:   PersonSearch{},
+		Answer: fax.LookupTest{},
+		handle: jsonResult(func(c *call) (fax.LookupTest, error) {
+			var q PersonSearch
+			if err := c.read(&q); err != nil {
+				return fax.LookupTest{}, err
+			}
+			test, err := c.visit.TestFilingLookup(c.Context(), c.PathValue("name"), q.Search)
+			test.People = append([]fax.FoundPerson{}, test.People...)
+			return test, err
+		}),
+	},
+}
+
+func (c *call) putLookup() error {
+	var q fax.FilingLookupChange
+	q.Destination = c.PathValue("name")
+	if err := c.read(&q); err != nil {
+		return err
+	}
+	if fax.Fold(q.Destination) != fax.Fold(c.PathValue("name")) || strings.TrimSpace(q.URL) == "" {
+		return fax.Errorf(fax.Invalid, "the body needs a url, and cannot name another destination than the path")
+	}
+	return c.visit.PutFilingLookup(c.Context(), q)
 }
 
 func (c *call) fileFax() ([]fax.Filing, error) {

@@ -2,7 +2,10 @@ package api
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -47,4 +50,58 @@ func TestFiling(t *testing.T) {
 	c.shows("/deliveries?kind=filing", `{"items":[{"event":{"fax":"fax1"}}]}`)
 	c.administer("DELETE /destinations/archive", "", 204)
 	c.shows("/faxes/fax1/filings", `{"items":[{"state":"cancelled","fields":[{"value":"1"}]}]}`)
+}
+
+func TestLookup(t *testing.T) {
+	c := newCluster(t)
+	var requests atomic.Int32
+	records := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		requests.Add(1)
+		if r.Header.Get("X-Key") == "s3cret" {
+			fmt.Fprint(w, `[{"number":7,"name":"Quinn","born":"1974-02-23"}]`)
+		}
+	}))
+	defer records.Close()
+	c.administer("PUT /destinations/archive", `{"kind":"hl7","address":"127.0.0.1:2575","everybody":true,"fields":[
+		{"name":"Patient","hl7":"PID-3"}, {"name":"Born","hl7":"PID-7","date":"YYYYMMDD"}, {"name":"Day","hl7":"TXA-4","date":"YYYYMMDD"},
+		{"name":"Kind","hl7":"TXA-2","choices":["57133-1"],"labels":["57133-1=Referral"]}]}`, 200)
+	lookupAt := func(url, more string) string {
+		return `{"url":"` + url + `?n={number}&s={name}","fill":["patient=number","Born=born"]` + more + `}`
+	}
+	c.administer("PUT /lookups/archive", lookupAt(records.URL, `,"header":"X-Key: s3cret"`), 204)
+	c.call(c.admin, "PUT /lookups/archive", lookupAt("https://127.0.0.2", ""), 422) // that host would get the header
+	c.administer("PUT /lookups/archive", lookupAt(records.URL+"/moved", ""), 204)
+	c.administer("GET /lookups", "", 200)
+	c.shows("/lookups", `{"items":[{"destination":"archive","fill":["Patient=number","Born=born"],"header_name":"X-Key"}]}`)
+	if got := c.administer("POST /lookups/archive/test", `{"search":"7"}`, 200); got["failure"] != nil {
+		t.Errorf("the test gives %v", got)
+	}
+
+	c.PutReceived(fax.ReceivedFax{ID: "fax1", Assigned: []string{"clerk"}, Fax: fax.Document{Pages: 1}}, []byte("1"))
+	c.PutReceived(fax.ReceivedFax{ID: "hidden", Assigned: []string{"admin"}, Fax: fax.Document{Pages: 1}}, []byte("1"))
+	c.shows("/faxes/fax1/people/archive", `{"items":[]}`)
+	c.call(c.clerk, "POST /faxes/hidden/people/archive", `{"search":"Quinn"}`, 404)
+	if got := c.call(c.clerk, "POST /faxes/fax1/people/archive", `{"search":"Quinn"}`, 200); !strings.Contains(fmt.Sprint(got), "number:7") {
+		t.Errorf("the search finds %v", got)
+	}
+	const filed = "value:7] map[name:Born value:19740223] map[name:Day value:20270104] map[name:Kind value:57133-1]"
+	for _, step := range []struct {
+		fields   string
+		requests int32
+		want     string
+	}{
+		{`"Patient":"8"`, 1, "nobody with this number"},
+		{`"Patient":"7","Born":"24.2.1974"`, 1, "has another value"},
+		{`"Patient":"7"`, 1, filed},
+		{`"Patient":"7"`, 0, filed},
+	} {
+		requests.Store(0)
+		body := `{"confirm":true,"papers":[{"destination":"archive","fields":{"Kind":"referral","Day":"4 Jan 2027",` + step.fields + `}}]}`
+		_, got := request(t, c.clerk, "POST", "/faxes/fax1/filings", body, "Idempotency-Key", "a")
+		if !strings.Contains(fmt.Sprint(got), step.want) || requests.Load() != step.requests {
+			t.Errorf("%+v: %v after %d requests", step, got, requests.Load())
+		}
+	}
+	c.administer("DELETE /lookups/archive", "", 204)
+	c.call(c.clerk, "GET /faxes/fax1/people/archive", "", 404)
 }

@@ -17,6 +17,7 @@ var filingCommands = []entry{
 	listAll(wire.AskUsableDestinations, fullVisit.UsableDestinations),
 	listAll(wire.AskFilingDestinations, fullVisit.FilingDestinations),
 	unary(wire.AskPutFilingDestination, func(ctx context.Context, v fullVisit, q *wire.PutFilingDestination) (a wire.Token, err error) {
+		q.Change.FromOlderClient = !q.Complete
 		a.Token, err = v.PutFilingDestination(ctx, q.Change)
 		return a, err
 	}),
@@ -25,6 +26,14 @@ var filingCommands = []entry{
 	}),
 	unary(wire.AskTestFilingDestination, func(ctx context.Context, v fullVisit, q *wire.TestFiling) (a wire.FilingTested, err error) {
 		a.Delivery, err = v.TestFilingDestination(ctx, q.Name, q.Fields)
+		return a, err
+	}),
+	listAll(wire.AskFilingLookups, fullVisit.FilingLookups),
+	action(wire.AskPutFilingLookup, func(ctx context.Context, v fullVisit, q *wire.PutFilingLookup) error {
+		return v.PutFilingLookup(ctx, q.Change)
+	}),
+	unary(wire.AskTestFilingLookup, func(ctx context.Context, v fullVisit, q *wire.TestFilingLookup) (a wire.FilingLookupTested, err error) {
+		a.Test, err = v.TestFilingLookup(ctx, q.Name, q.Search)
 		return a, err
 	}),
 }

@@ -294,3 +294,28 @@ func TestNewDepartmentInheritsNoDestination(t *testing.T) {
 		w.tell("open private, clerk file billing !not-found, clerk file records")
 	})
 }
+
+func TestOlderClientKeepsNewerSettings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFilingTeam(t)
+		admin := w.visits["admin"]
+		put := func(older bool, fields ...fax.FilingField) {
+			d := fax.FilingDestination{Name: "records", Kind: fax.KindMail, Address: "archive@example.org", Fields: fields}
+			_, err := admin.PutFilingDestination(t.Context(), fax.FilingDestinationChange{FilingDestination: d, Replace: true, FromOlderClient: older})
+			w.succeed(err)
+		}
+		kind := fax.FilingField{Name: "Kind", Choices: []string{"1", "2"}, Labels: []string{"1=Report", "2=Letter"}}
+		put(false, patientField, kind, fax.FilingField{Name: "Day", Date: "YYYYMMDD"}, fax.FilingField{Name: "Surname"})
+		l := fax.FilingLookup{Destination: "records", URL: "https://127.0.0.1/?n={number}", Fill: []string{"Patient=number", "Surname=name"}}
+		w.succeed(admin.PutFilingLookup(t.Context(), fax.FilingLookupChange{FilingLookup: l}))
+		put(true, patientField, fax.FilingField{Name: "Kind", Choices: []string{"2", "3"}}, fax.FilingField{Name: "Day"})
+		stored, err := w.ledger.FilingDestination("records")
+		w.succeed(err)
+		lookups, err := admin.FilingLookups(t.Context())
+		w.succeed(err)
+		got := fmt.Sprint(stored.Fields[1].Labels, stored.Fields[2].Date, lookups[0].Fill)
+		if want := "[2=Letter]YYYYMMDD[Patient=number]"; got != want {
+			t.Errorf("the destination has %s, want %s", got, want)
+		}
+	})
+}

@@ -275,6 +275,10 @@ func (o *fixture) operations() []operation {
 		{"`file`", map[string]request{wire.AskFile.Name: func(s fax.Session) error {
 			return on(errorOf(d.VisitOf(s).File(ctx, fax.FilingRequest{Fax: own})))
 		}}},
+		{"candidates and searches in a records system", map[string]request{
+			"candidates": func(s fax.Session) error { return errorOf(d.VisitOf(s).Candidates(ctx, own, "none", 0)) },
+			"people":     func(s fax.Session) error { return errorOf(d.VisitOf(s).SearchPeople(ctx, own, "none", "Quinn")) },
+		}},
 		{"`filings`, `destinations`, and suggested values", map[string]request{
 			wire.AskFilings.Name:            func(s fax.Session) error { return on(errorOf(d.VisitOf(s).Filings(ctx, own))) },
 			wire.AskUsableDestinations.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).UsableDestinations(ctx)) },
@@ -354,10 +358,15 @@ func (o *fixture) operations() []operation {
 			wire.AskFilingDestinations.Name:    func(s fax.Session) error { return errorOf(d.VisitOf(s).FilingDestinations(ctx)) },
 			wire.AskTestFilingDestination.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).TestFilingDestination(ctx, "none", nil)) },
 			wire.AskDropFilingDestination.Name: func(s fax.Session) error { return d.VisitOf(s).DropFilingDestination(ctx, "none") },
+			wire.AskFilingLookups.Name:         func(s fax.Session) error { return errorOf(d.VisitOf(s).FilingLookups(ctx)) },
 		}},
-		{"`admin destination add`, `set`, `field`", map[string]request{wire.AskPutFilingDestination.Name: func(s fax.Session) error {
-			return errorOf(d.VisitOf(s).PutFilingDestination(ctx, fax.FilingDestinationChange{}))
-		}}},
+		{"`admin destination add`, `set`, `field`, `lookup`, `test-lookup`", map[string]request{
+			wire.AskPutFilingDestination.Name: func(s fax.Session) error {
+				return errorOf(d.VisitOf(s).PutFilingDestination(ctx, fax.FilingDestinationChange{}))
+			},
+			wire.AskPutFilingLookup.Name:  func(s fax.Session) error { return d.VisitOf(s).PutFilingLookup(ctx, fax.FilingLookupChange{}) },
+			wire.AskTestFilingLookup.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).TestFilingLookup(ctx, "none", "Quinn")) },
+		}},
 		{"`admin recording start`, `stop`, `list`", map[string]request{
 			wire.AskRecordCalls.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).RecordCalls(ctx, nil)) },
 			wire.AskRecordings.Name:  func(s fax.Session) error { return errorOf(d.VisitOf(s).Recordings(ctx)) },

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -12,7 +13,10 @@ import (
 
 // filingURL returns the screen for the first of the faxes. The others follow it. in is the URL of their list.
 func filingURL(ids []string, pages []int, destination, in string) string {
-	query := url.Values{"to-1": {destination}, "in": {in}, "then": ids[1:]}
+	query := url.Values{"in": {in}, "then": ids[1:]}
+	if destination != "" {
+		query.Set("to-1", destination)
+	}
 	for _, page := range pages {
 		query.Add("only", strconv.Itoa(page))
 	}
@@ -41,6 +45,9 @@ func (r *request) openFiling(ids []string, pages []int, destination string) erro
 	return r.leave(departure{Next: filingURL(ids, pages, destination, r.field("in"))})
 }
 
+// fileCopy handles the button File of an outgoing fax.
+func (r *request) fileCopy() error { return r.openFiling([]string{r.PathValue("id")}, nil, "") }
+
 // departure is the response to a form that leads to another page.
 type departure struct {
 	Next string     `json:"next"`
@@ -62,26 +69,36 @@ func (r *request) filing() error {
 	if err != nil {
 		return err
 	}
-	code := http.StatusOK
+	var refusal error
 	if r.Method == http.MethodPost {
 		p.Work.Seen = r.PostFormValue(seenField)
 	}
-	if r.Method == http.MethodPost && !r.PostForm.Has("arrange") {
-		err := r.submitFiling(p)
-		if err == nil || fromScript(r.Request) && fax.KindOf(err) != fax.Invalid {
-			return err
+	if r.Method == http.MethodPost && !r.PostForm.Has("arrange") && !r.PostForm.Has("search") {
+		refusal = r.submitFiling(p)
+		if refusal == nil || fromScript(r.Request) && fax.KindOf(refusal) != fax.Invalid {
+			return refusal
 		}
-		code = httpStatus(err)
-		r.placeErrors(p, err)
 	}
-	r.suggestValues(p)
-	return r.render(code, "filing", p.Subject(), "", p)
+	r.describeParts(p)
+	code := http.StatusOK
+	if refusal != nil {
+		code = httpStatus(refusal)
+		r.placeErrors(p, refusal)
+	}
+	title := r.T("File#action")
+	if len(p.Destinations) == 0 {
+		title = r.T("Split")
+	}
+	return r.render(code, "filing", title+" · "+p.Subject(), "", p)
 }
 
 func (r *request) placeErrors(p *filingPage, err error) {
 	p.Wrong = r.errorText(r.Request, r.Locale, err)
 	refused, _ := errors.AsType[fax.FieldErrors](err)
 	for _, e := range refused {
+		if c := p.Parts[e.Paper].People; c != nil && c.Field == e.Field {
+			c.Wrong, p.Wrong = r.ErrorText(e.Err), r.T("Nothing was filed. Correct the marked fields.")
+		}
 		for _, input := range p.Parts[e.Paper].Inputs {
 			if input.Name == e.Field {
 				input.Wrong, p.Wrong = r.ErrorText(e.Err), r.T("Nothing was filed. Correct the marked fields.")
@@ -94,6 +111,8 @@ func (r *request) submitFiling(p *filingPage) error {
 	switch {
 	case !slices.EqualFunc(p.Parts, r.PostForm["part"], func(part *filingPart, shown string) bool { return part.Key == shown }):
 		return fax.Errorf(fax.Invalid, "The parts have changed. Check them, and confirm again.")
+	case slices.ContainsFunc(p.Parts, r.hasUnnamedChoice):
+		return fax.Errorf(fax.Invalid, "Nothing was filed yet. Check the name, and confirm again.")
 	case p.Filed() > 0:
 		return r.fileParts(p)
 	case p.Total == 1 || len(p.Sheets) < p.Total: // a split would finish the pages that are not on the screen
@@ -106,44 +125,10 @@ func (r *request) submitFiling(p *filingPage) error {
 	return r.splitInto(p.received, parts)
 }
 
-// missedCut describes a page that seems to belong to somebody else than the rest of its part, or returns "".
-func (r *request) missedCut(p *filingPage) string {
-	found := map[string][]fax.FieldSuggestion{}
-	for _, part := range p.Parts {
-		for _, input := range part.Inputs {
-			if len(part.Pages) == 1 || input.Pattern == "" || input.Value == "" {
-				continue
-			}
-			if _, ok := found[part.Destination]; !ok {
-				found[part.Destination], _, _ = r.visit.SuggestFields(r.Context(), p.ID, part.Destination) // filing needs no text
-			}
-			if s, ok := otherValue(found[part.Destination], part.Pages, input); ok {
-				return r.T("Page %d shows %s, but would be filed under %s.", s.Page, s.Value, input.Name+" "+input.Value)
-			}
-		}
-	}
-	return ""
-}
-
-// otherValue returns a value on one of the pages that lacks the input's own. A single value that the user has
-// corrected is none.
-func otherValue(all []fax.FieldSuggestion, pages []int, input *filingInput) (fax.FieldSuggestion, bool) {
-	elsewhere := func(s fax.FieldSuggestion) bool { return s.Field != input.Name || !slices.Contains(pages, s.Page) }
-	all = slices.DeleteFunc(slices.Clone(all), elsewhere)
-	for _, s := range all {
-		confirms := func(x fax.FieldSuggestion) bool { return x.Page == s.Page && x.Value == input.Value }
-		differs := func(x fax.FieldSuggestion) bool { return x.Page != s.Page && x.Value != s.Value }
-		if !slices.ContainsFunc(all, confirms) && slices.ContainsFunc(all, differs) {
-			return s, true
-		}
-	}
-	return fax.FieldSuggestion{}, false
-}
-
 func (r *request) fileParts(p *filingPage) error {
-	if doubt := r.missedCut(p); doubt != "" && !r.PostForm.Has("together") {
+	if doubts := r.missedCuts(p); len(doubts) > 0 && !r.PostForm.Has("together") {
 		r.PostForm.Set("together", "1")
-		return r.confirmation(r.T("File these pages together?"), confirmPage{Duplicate: doubt, Proceed: r.T("File#action")})
+		return r.confirmation(r.T("Whose pages are these?"), confirmPage{Duplicate: r.Join(doubts...), Proceed: r.T("File them nevertheless")})
 	}
 	request := fax.FilingRequest{
 		Fax:     p.ID,
@@ -167,7 +152,7 @@ func (r *request) fileParts(p *filingPage) error {
 	if err != nil {
 		return r.afterAction(err)
 	}
-	text := r.T("“%s”: %s", p.Subject(), r.T("Being delivered to %s", destinationNames(filings)))
+	text := r.T("“%s”: %s", cmp.Or(p.Named(), p.Subject()), r.T("Being delivered to %s", destinationNames(filings)))
 	if rest := r.PostForm["then"]; len(rest) > 0 {
 		return r.leave(departure{Next: filingURL(rest, nil, filings[0].Destination, p.place.address()), Text: text})
 	}

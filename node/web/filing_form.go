@@ -6,8 +6,10 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // filingPage is the screen on which a received fax is split and filed. These fields of its URL or form define the parts:
@@ -25,7 +27,7 @@ type filingPage struct {
 	Work         workView
 	List         fax.List
 	Back         string // URL of the fax in its list
-	Reading      bool   // more suggestions may follow
+	Pending      string // says why more suggestions or candidates may follow
 	Wrong        string
 	place        listPlace
 }
@@ -35,7 +37,7 @@ type filingSheet struct {
 	Cut, Omitted bool
 	Filed        bool     // earlier
 	Part         string   // see filingPart.Key
-	Values       []string // found on the page for fields with a pattern; they show where to cut
+	Values       []string // the names on the page, and its values for fields with a pattern; they show where to cut
 }
 
 type filingPart struct {
@@ -44,6 +46,8 @@ type filingPart struct {
 	// therefore never applies to other pages than those for which it was entered.
 	Key    string
 	Name   string
+	Whose  string        // the names on its pages, or their first words
+	People *personChoice // nil unless the destination has a lookup
 	Inputs []*filingInput
 }
 
@@ -93,7 +97,11 @@ func (r *request) loadFilingPage() (*filingPage, error) {
 	p.divide()
 	for _, part := range p.Parts {
 		part.Name, part.Title, part.Fields = r.namePages(part.Pages), r.field(part.Key), map[string]string{}
+		r.loadPersonChoice(part, p.destination(part.Destination))
 		for _, field := range p.destination(part.Destination).Fields {
+			if field.FilledWith != "" {
+				continue
+			}
 			part.Fields[field.Name] = r.field(part.Key + field.Name)
 			part.Inputs = append(part.Inputs, &filingInput{FilingField: field, Value: part.Fields[field.Name]})
 		}
@@ -101,9 +109,13 @@ func (r *request) loadFilingPage() (*filingPage, error) {
 	return p, nil
 }
 
-// destination returns the usable destination of that name, or the zero value.
 func (p *filingPage) destination(name string) fax.FilingDestination {
-	for _, d := range p.Destinations {
+	return destinationNamed(p.Destinations, name)
+}
+
+// destinationNamed returns the destination of that name, or the zero value.
+func destinationNamed(all []fax.FilingDestination, name string) fax.FilingDestination {
+	for _, d := range all {
 		if d.Name == name {
 			return d
 		}
@@ -159,16 +171,20 @@ func (p *filingPage) sheet(page int) *filingSheet {
 	return &p.Sheets[slices.IndexFunc(p.Sheets, func(s filingSheet) bool { return s.Number == page })]
 }
 
-// suggestValues adds the values that each part's pages show, and fills in the parts that the user has not seen yet.
-func (r *request) suggestValues(p *filingPage) {
-	if p.Filed() == 0 {
-		return
-	}
-	found, reading := map[string][]fax.FieldSuggestion{}, cmp.Or(r.reading(p.ID), &fax.Reading{})
+// describeParts adds what the pages of each part show. Nothing from a page is filled in, because it may be another
+// organisation's number or another person's.
+func (r *request) describeParts(p *filingPage) {
+	reading := cmp.Or(r.reading(p.ID), &fax.Reading{})
+	p.nameParts(reading)
+	r.listPeople(p)
+	found := map[string][]fax.FieldSuggestion{}
 	for _, part := range p.Parts {
 		if _, ok := found[part.Destination]; !ok && len(part.Inputs) > 0 {
 			all, state, _ := r.visit.SuggestFields(r.Context(), p.ID, part.Destination) // the user can still type the values
-			found[part.Destination], p.Reading = all, p.Reading || state == fax.ReadingPending
+			found[part.Destination] = all
+			if state == fax.ReadingPending {
+				p.Pending = r.T("The pages are still being read.")
+			}
 		}
 		for _, input := range part.Inputs {
 			for _, s := range found[part.Destination] {
@@ -177,9 +193,41 @@ func (r *request) suggestValues(p *filingPage) {
 				}
 			}
 			if !slices.Contains(r.PostForm["part"], part.Key) {
-				input.Value = p.initialValue(part, input)
+				input.Value = p.failedValue(part, input.Name)
 			}
 		}
+	}
+}
+
+// textOf returns the text of some pages.
+func textOf(reading *fax.Reading, pages ...int) search.Text {
+	var some fax.Reading
+	for _, page := range pages {
+		some.Pages = append(some.Pages, *reading.Page(page))
+	}
+	return search.TextOf(&some)
+}
+
+// nameParts says on each page, and for each part, whom it concerns.
+func (p *filingPage) nameParts(reading *fax.Reading) {
+	const maxNames = 3
+	for _, part := range p.Parts {
+		var names []string
+		var last search.NamedPage
+		for _, page := range part.Pages {
+			named, ok := textOf(reading, page).Named()
+			if !ok {
+				continue
+			}
+			if names == nil || named.Differs(last) {
+				names = append(names, named.Name)
+			}
+			last, p.sheet(page).Values = named, []string{named.Name}
+		}
+		if len(names) > maxNames {
+			names = append(names[:maxNames], "…")
+		}
+		part.Whose = cmp.Or(strings.Join(names, " · "), textOf(reading, part.Pages...).Preview())
 	}
 }
 
@@ -203,16 +251,12 @@ func (p *filingPage) suggest(input *filingInput, s fax.FieldSuggestion, degrees 
 	input.Suggestions = slices.Insert(offers, at, valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)})
 }
 
-// initialValue returns the value of the failed filing of the same pages, or else the only value that they
-// show, unless it is doubtful.
-func (p *filingPage) initialValue(part *filingPart, input *filingInput) string {
+// failedValue returns the value that the user has entered for a field in the failed filing of the same pages, or "".
+func (p *filingPage) failedValue(part *filingPart, field string) string {
 	for _, earlier := range p.Work.Failed.Fields {
-		if earlier.Name == input.Name && part.Destination == p.Work.Failed.Destination && len(part.Pages) == p.Total {
+		if earlier.Name == field && part.Destination == p.Work.Failed.Destination && len(part.Pages) == p.Total {
 			return earlier.Value
 		}
-	}
-	if len(input.Suggestions) == 1 && !input.Suggestions[0].Doubtful && !p.Reading {
-		return input.Suggestions[0].Value
 	}
 	return ""
 }

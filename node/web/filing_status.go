@@ -33,20 +33,30 @@ func (r *request) addFilings(v *workView, id string) {
 // surplusBadges names the copies that somebody should remove from their destinations.
 func (r *request) surplusBadges(filings []fax.Filing) (badges []badge) {
 	for _, f := range filings {
-		b := badge{Colour: "bad", Sign: "alarm", Head: r.T("Remove the earlier copy from %s", f.Destination), More: valuesText(f.SurplusFields)}
+		if !f.Surplus {
+			continue
+		}
+		b := badge{Colour: "bad", Sign: "alarm", Head: r.T("Remove the earlier copy from %s", f.Destination)}
+		b.More = r.valuesText(f.Destination, f.SurplusFields)
 		b.Text = strings.TrimSuffix(b.Head+" · "+b.More, " · ")
-		if f.Surplus && !slices.ContainsFunc(badges, func(other badge) bool { return other.Text == b.Text }) {
+		if !slices.ContainsFunc(badges, func(other badge) bool { return other.Text == b.Text }) {
 			badges = append(badges, b)
 		}
 	}
 	return badges
 }
 
-func valuesText(fields []fax.FieldValue) string {
+// valuesText lists the values of a filing. Those who may use its destination see the labels of choices.
+func (r *request) valuesText(destination string, values []fax.FieldValue) string {
+	usable, _ := r.visit.UsableDestinations(r.Context()) // after an error, the codes are shown
+	fields := map[string]fax.FilingField{}
+	for _, f := range destinationNamed(usable, destination).Fields {
+		fields[f.Name] = f
+	}
 	var texts []string
-	for _, field := range fields {
-		if field.Value != "" {
-			texts = append(texts, field.Name+" "+field.Value)
+	for _, v := range values {
+		if v.Value != "" {
+			texts = append(texts, v.Name+" "+fields[v.Name].Label(v.Value))
 		}
 	}
 	return strings.Join(texts, " · ")
@@ -132,7 +142,7 @@ func (r *request) filingDetail(e fax.TimelineEntry) string {
 		case e.Action == fax.ActionFilingFailed:
 			details = append(details, r.Phrase(f.Reason))
 		case e.Action == fax.ActionFile:
-			details = append(details, valuesText(f.Fields))
+			details = append(details, r.valuesText(f.Destination, f.Fields))
 		}
 	}
 	return strings.Join(slices.Compact(details), " · ")

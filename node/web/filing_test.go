@@ -19,9 +19,11 @@ import (
 
 // filingDesk returns a clerk with the destination Records and the faxes one and two. Each of their three pages
 // has a black square at its top left.
-func filingDesk(t *testing.T) (*testCluster, *browser) {
+func filingDesk(t *testing.T) (*testCluster, *browser) { return filingDeskFor(t, fax.Individual) }
+
+func filingDeskFor(t *testing.T, rights fax.Rights) (*testCluster, *browser) {
 	c := newCluster(t)
-	b := c.browser(fax.Individual)
+	b := c.browser(rights)
 	var file bytes.Buffer
 	out, page := tiff.NewWriter(&file, tiff.Options{}), t4.NewBitmap(1728, 2000)
 	for y := range 8 {
@@ -139,34 +141,17 @@ func TestRefusedFilingIsCorrected(t *testing.T) {
 	equal(t, strings.Contains(b.get("/fax/one/file?page=2").Body.String(), `value="Berg"`), false)
 }
 
-func TestInitialValue(t *testing.T) {
-	named := fax.FieldSuggestion{Value: "4400011", Page: 1}
-	bare := fax.FieldSuggestion{Value: "4400011", Page: 1, Doubtful: true}
-	other := fax.FieldSuggestion{Value: "4400071", Page: 1, Doubtful: true}
-	for _, c := range []struct {
-		found  []fax.FieldSuggestion
-		want   string
-		offers string
-	}{
-		{[]fax.FieldSuggestion{named}, "4400011", "4400011;"},
-		{[]fax.FieldSuggestion{bare}, "", "4400011;"},
-		{[]fax.FieldSuggestion{bare, named, bare}, "4400011", "4400011;"},
-		{[]fax.FieldSuggestion{named, other}, "", "4400011;4400071;"},
-		{[]fax.FieldSuggestion{other, bare, named}, "", "4400011;4400071;"},
-	} {
-		p, input := &filingPage{faxView: &faxView{}, Sheets: []filingSheet{{sheet: sheet{Number: 1}}}}, &filingInput{}
-		for _, s := range c.found {
-			p.suggest(input, s, 0)
-		}
-		got := p.initialValue(&filingPart{}, input)
-		offers := ""
-		for _, s := range input.Suggestions {
-			offers += s.Value + ";"
-		}
-		if got != c.want || offers != c.offers {
-			t.Errorf("%v fills in %q and offers %q, want %q and %q", c.found, got, offers, c.want, c.offers)
-		}
+func TestDoubtfulValuesAreOfferedLast(t *testing.T) {
+	p, input := &filingPage{faxView: &faxView{}, Sheets: []filingSheet{{sheet: sheet{Number: 1}}}}, &filingInput{}
+	for _, s := range []fax.FieldSuggestion{{Value: "71", Doubtful: true}, {Value: "11", Doubtful: true}, {Value: "11"}} {
+		s.Page = 1
+		p.suggest(input, s, 0)
 	}
+	offers := ""
+	for _, s := range input.Suggestions {
+		offers += s.Value + ";"
+	}
+	equal(t, offers, "11;71;")
 }
 
 func TestOtherValue(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 // destinationPath, followed by a destination's name, is the address of its panel.
 const destinationPath = "/admin/destination/"
 
-// destinationEditor supplies the panel of one destination: its fields, its settings and its test.
+// destinationEditor supplies the panel of one destination: its fields, its settings, its lookup and their tests.
 type destinationEditor struct{ fax.FilingDestination }
 
 func (r *request) serveDestination() error {
@@ -38,18 +38,22 @@ func (r *request) destinationPanel(name string) (*panel, error) {
 		about:    msg("This destination gets a searchable PDF of each paper, with the fields that the user has confirmed."),
 		sections: d.sections,
 		actions: map[string]panelAction{
-			"field":        {d.saveField, msg("Saved.")},
-			"remove-field": {d.removeField, msg("Removed.")},
-			"settings":     {d.saveSettings, msg("Saved.")},
-			"secret":       {run: d.replaceSecret},
-			"test":         {d.test, msg("The test paper was delivered. Check that the records system shows it.")},
+			"field":         {d.saveField, msg("Saved.")},
+			"remove-field":  {d.removeField, msg("Removed.")},
+			"settings":      {d.saveSettings, msg("Saved.")},
+			"lookup":        {d.saveLookup, msg("Saved. Now test the lookup.")},
+			"remove-lookup": {d.removeLookup, msg("Removed.")},
+			"test-lookup":   {run: d.testLookup},
+			"secret":        {run: d.replaceSecret},
+			"test":          {d.test, msg("The test paper was delivered. Check that the records system shows it.")},
 		},
 	}, nil
 }
 
 func (d destinationEditor) sections(r *panelRequest) ([]section, error) {
 	common, err := r.destinationInputs()
-	sections := []section{d.fieldSection(r), d.settingSection(common), d.testSection()}
+	lookup, errLookup := d.lookupSections(r)
+	sections := append([]section{d.fieldSection(r), d.settingSection(common), d.testSection()}, lookup...)
 	if d.Kind == fax.KindWebhook {
 		sections = append(sections, section{
 			Title: msg("Signing secret"),
@@ -57,20 +61,21 @@ func (d destinationEditor) sections(r *panelRequest) ([]section, error) {
 			Form:  &panelForm{Action: "secret", Button: msg("Replace the secret")},
 		})
 	}
-	return sections, err
+	return sections, cmp.Or(err, errLookup)
 }
 
 func (d destinationEditor) fieldSection(r *panelRequest) section {
 	s := section{Title: msg("Fields"), Columns: []string{msg("Name"), msg("Value")}}
 	for _, f := range d.Fields {
 		row := tableRow{
-			Cells: []string{f.Name, cmp.Or(f.Pattern, strings.Join(f.Choices, ", "))},
+			Cells: []string{f.Name, cmp.Or(f.Pattern, f.Date, strings.Join(choiceLines(f), ", "))},
 			Note:  f.HL7,
 			Edit: valuesOf(map[string]string{
 				"field":    f.Name,
 				"pattern":  f.Pattern,
 				"example":  f.Example,
-				"choices":  strings.Join(f.Choices, "\n"),
+				"choices":  strings.Join(choiceLines(f), "\n"),
+				"date":     f.Date,
 				"optional": checkboxValue(f.Optional),
 				"hl7":      f.HL7,
 			}),
@@ -81,11 +86,14 @@ func (d destinationEditor) fieldSection(r *panelRequest) section {
 		}
 		s.Rows = append(s.Rows, row)
 	}
+	choicesHint := msg("One per line, instead of a pattern. With 57133-1=Referral, people see Referral, and the records system gets 57133-1.")
+	dateHint := msg("Only for a date. The records system gets this form, however people type it.")
 	s.Form = &panelForm{Action: "field", Button: msg("Save the field"), Inputs: []input{
 		{Name: "field", Label: msg("Name of the field"), Required: true, Key: true},
 		{Name: "pattern", Label: msg("Pattern"), Hint: msg("A regular expression, such as [0-9]{7}. Text on the page that fits is suggested.")},
 		{Name: "example", Label: msg("Example")},
-		{Name: "choices", Label: msg("Choices"), Type: "textarea", Hint: msg("One per line, instead of a pattern.")},
+		{Name: "choices", Label: msg("Choices"), Type: "textarea", Hint: choicesHint},
+		{Name: "date", Label: msg("Form of a date"), Type: "select", Hint: dateHint, Options: optionsOf(append([]string{""}, fax.DateForms...)...)},
 		{Name: "optional", Label: msg("May be left empty"), Type: "checkbox"},
 	}}
 	if d.Kind == fax.KindHL7 {
@@ -95,14 +103,35 @@ func (d destinationEditor) fieldSection(r *panelRequest) section {
 	return s
 }
 
+// choiceLines returns the choices of f with their labels. A choice that contains an equals sign always gets another one.
+func choiceLines(f fax.FilingField) (lines []string) {
+	for _, choice := range f.Choices {
+		switch label := f.Label(choice); {
+		case label != choice:
+			choice += "=" + label
+		case strings.Contains(choice, "="):
+			choice += "="
+		}
+		lines = append(lines, choice)
+	}
+	return lines
+}
+
 func (d destinationEditor) saveField(r *panelRequest) error {
 	f := fax.FilingField{
 		Name:     r.field("field"),
 		Pattern:  r.field("pattern"),
 		Example:  r.field("example"),
-		Choices:  r.fieldLines("choices"),
+		Date:     r.field("date"),
 		Optional: r.field("optional") != "",
 		HL7:      r.field("hl7"),
+	}
+	for _, line := range r.fieldLines("choices") {
+		choice, label := fax.SplitLabel(line)
+		f.Choices = append(f.Choices, choice)
+		if label != "" {
+			f.Labels = append(f.Labels, choice+"="+label)
+		}
 	}
 	d.Fields = slices.Clone(d.Fields) // a refusal shows the stored fields
 	i := slices.IndexFunc(d.Fields, func(old fax.FilingField) bool { return old.Name == f.Name })

@@ -12,7 +12,7 @@ const destinationsPath = "/admin/destinations"
 var destinationsPanel = panel{
 	Path:     destinationsPath,
 	Title:    msg("Destinations"),
-	about:    msg("A destination is a records system into which people file received faxes with Send to."),
+	about:    msg("A destination is a records system into which people file received faxes."),
 	sections: (*panelRequest).destinationList,
 	actions: map[string]panelAction{
 		"add": {run: (*panelRequest).addDestination},
@@ -89,11 +89,15 @@ func (r *panelRequest) postedDestination(d fax.FilingDestination) fax.FilingDest
 	d.TLS = r.field("tls") != ""
 	d.CA = fieldText(r.PostForm, "authority")
 	d.Constants = r.fieldLines("constants")
-	c := fax.FilingDestinationChange{FilingDestination: d}
-	if r.field("header") != "" || r.field("no-header") != "" {
-		c.Header = new(r.field("header"))
+	return fax.FilingDestinationChange{FilingDestination: d, Header: r.postedHeader()}
+}
+
+// postedHeader returns the authorization header of the posted form, "" to remove the stored one, or nil to keep that.
+func (r *panelRequest) postedHeader() *string {
+	if r.field("header") == "" && r.field("no-header") == "" {
+		return nil
 	}
-	return c
+	return new(r.field("header"))
 }
 
 // putDestination stores a destination, and shows its signing secret if that is new.

@@ -188,6 +188,7 @@ func (s *Server) Handler() http.Handler {
 		"POST /fax/{id}/forward":            (*request).forward,
 		"GET /fax/{id}/file":                (*request).filing,
 		"POST /fax/{id}/file":               (*request).filing,
+		"POST /fax/{id}/file-copy":          (*request).fileCopy,
 		"GET /fax/{id}/recipients":          (*request).suggestForward,
 		"GET /fax/{id}/text":                (*request).faxText,
 		"GET /fax/{id}/history":             (*request).history,

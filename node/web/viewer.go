@@ -104,18 +104,8 @@ func (p *viewerPage) Correctable() *faxView {
 	return p.faxView
 }
 
-// FilingLabel names the screen that splits and files the fax. It is empty if neither is possible.
-func (p *viewerPage) FilingLabel() string {
-	switch files := p.Received && len(p.Destinations) > 0 && p.Total > 0; {
-	case files && p.MaySplit():
-		return msg("Split and file")
-	case files:
-		return msg("File#action")
-	case p.MaySplit():
-		return msg("Split into several faxes")
-	}
-	return ""
-}
+// MayFile reports whether the user can file the fax, or a copy of an outgoing one.
+func (p *viewerPage) MayFile() bool { return len(p.Destinations) > 0 && p.Total > 0 && p.Order == nil }
 
 // Junk reports whether the fax is shown as junk.
 func (p *viewerPage) Junk() bool { return p.received.Junk || p.place.kind.tray == "junk" }

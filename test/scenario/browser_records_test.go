@@ -87,13 +87,13 @@ func (w recordsWard) look(name string) {
 	w.b.illustrate("filing-" + name)
 }
 
-// awaitValues waits until the user can have read the values of the part that has the focus.
+// awaitValues waits for the values of the part that has the focus.
 func (w recordsWard) awaitValues(want string) {
 	w.t.Helper()
-	w.awaitScript(w.b, `[...document.querySelectorAll("fieldset:focus-within .seen")].map(e => e.value)`, want)
+	w.awaitScript(w.b, `[...document.querySelectorAll("fieldset:focus-within .field :is(input, select)")].map(e => e.value)`, want)
 }
 
-func TestBrowserFilesReportInFiveKeys(t *testing.T) {
+func TestBrowserFilesWithoutLookup(t *testing.T) {
 	w := newRecordsWard(t)
 	b, next := w.b, w.receive("Kind: Letter\n\nPatient number: 5823946\n\nSheet 22\n")
 	report := w.receive("Report\n\nPatient number: 4729358\n\nSheet 21\n")
@@ -103,10 +103,10 @@ func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 	w.awaitScript(b, `document.querySelector("#offers").textContent.includes("Records")`, "true")
 	w.look("send-to")
 	b.keys("\r")
-	w.awaitValues("4729358,")
+	w.awaitValues(",") // nothing from the page is filled in
 	w.awaitScript(b, `document.querySelector(".suggestions img").naturalHeight > 30`, "true")
 	w.look("report")
-	b.keys("r\r")
+	b.keys("\t\r\rr\r")
 	w.awaitScript(b, shownFax, next)
 	w.await("4729358 Report 21;", w.filed)
 	w.await("e.", w.states)
@@ -117,9 +117,8 @@ func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 	w.look("delivered")
 	b.keys("f")
 	w.click("#forward [value=Records]")
-	w.awaitValues("4729358,")
-	b.keys("l")
-	b.write(".field input", "x\r")
+	w.awaitValues(",")
+	b.keys("x\rl\r")
 	b.awaitText("must have the form 1234567")
 	b.expect("document.activeElement.ariaInvalid", "true")
 	b.do("use a phone", chromedp.EmulateViewport(390, 800))
@@ -145,8 +144,8 @@ func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 	must(0, os.Rename(w.folder, w.folder+".gone"))(t)
 	w.click("[open] [name=receiver][value^=destination]")
 	w.click("#assign .main")
-	w.awaitValues("5823946,Letter")
-	b.keys("5823947\r")
+	w.awaitValues(",")
+	b.keys("5823947\rl\r")
 	b.awaitText("Being delivered to Nurse")
 	w.await("true", func() string { return fmt.Sprint(must(w.clerk.Filings(t.Context(), next))(t)[0].Reason != "") })
 	b.open("/waiting/" + next)
@@ -174,17 +173,15 @@ func TestBrowserFilesSentFax(t *testing.T) {
 	const text = "Signed form\n\nSheet 21\n"
 	sent := must(w.clerk.Submit(t.Context(), fax.Order{Number: "0305550199"}, strings.NewReader(text), int64(len(text)), nil))(t)
 	waitUntil(t, "the fax has failed", appearTimeout, func() bool { return must(w.clerk.Job(t.Context(), sent.ID))(t).State.Ended() })
-	sendToRecords := func() {
-		w.b.open("/fax/" + sent.ID)
-		w.b.keys("f")
-		w.click("#forward [value=Records]")
-	}
-	sendToRecords()
+	w.b.open("/fax/" + sent.ID)
+	w.click(".actions > [data-file]")
 	w.awaitValues(",")
 	w.b.keys("4729358\rr\r")
 	w.awaitScript(w.b, shownFax, sent.ID) // the inbox moves on to its only fax, which could cancel a navigation
 	w.await("4729358 Report 21;", w.filed)
-	sendToRecords()
+	w.b.open("/fax/" + sent.ID)
+	w.b.keys("f")
+	w.click("#forward [value=Records]")
 	w.awaitValues(",")
 	w.b.keys("4729359\rr\r")
 	w.b.awaitText("File these pages again?")
@@ -208,14 +205,14 @@ func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
 	b.open("/todo")
 	b.keys("b")
 	const numbers = `[...document.querySelectorAll(".field input")].map(e => e.value)`
-	w.awaitValues(",Report")
+	w.awaitValues(",")
 	b.expect(`document.querySelectorAll("input ~ .suggestions img").length`, "5")
-	b.expect(`[...document.querySelectorAll(".thumb")].filter(e => e.getBoundingClientRect().bottom <= innerHeight).length`, "30")
+	b.expect(`document.querySelector("#sheets img").width > 380`, "true")
 
 	// A typed value belongs to its pages alone.
 	b.keys("9999999")
 	w.click("[name=page][value='26']")
-	w.awaitScript(b, numbers, ",6789234")
+	w.awaitScript(b, numbers, ",")
 	w.click("[name=page][value='26']")
 	w.awaitScript(b, numbers, "9999999")
 	w.look("uncut")
@@ -224,23 +221,25 @@ func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
 	for _, page := range []string{"8", "9", "20", "26"} {
 		w.click("[name=page][value='" + page + "']")
 	}
-	w.awaitScript(b, numbers, "2345678,3456789,4567892,5678923,6789234")
+	w.awaitScript(b, numbers, ",,,,")
 	w.click("#sheets li:nth-child(9) button")
-	w.awaitScript(b, `document.querySelector("#sheets li:nth-child(9) .whole").width > 800`, "true")
+	w.awaitScript(b, `document.querySelector("#sheets li:nth-child(9) img").width > 800`, "true")
 	w.look("enlarged")
 	b.keys("\x1b")
 
-	// The parts survive a reload. The last is below the window, so the button shows it instead of filing it.
+	// The parts survive a reload. The page in view follows the focus.
 	b.open(b.script("location.pathname + location.search"))
-	w.awaitValues("2345678,Report")
-	w.look("batch")
-	w.click("footer .main")
-	b.awaitText("Nothing was filed yet")
-	w.click("fieldset .field input")
-	for _, page := range []int{8, 9, 20, 26} {
-		b.keys("\r")
+	for _, page := range []int{2, 8, 9, 20, 26} {
+		w.awaitValues(",")
+		b.expect(fmt.Sprintf(`(top => top > 0 && top < innerHeight - 200)(
+			document.querySelector("#sheets li:nth-child(%d)").getBoundingClientRect().top)`, page), "true")
+		b.keys("\t\r\rr")
 		w.awaitValues(patients[page] + ",Report")
+		if page != 26 {
+			b.keys("\r")
+		}
 	}
+	w.look("batch")
 	b.do("use a phone", chromedp.EmulateViewport(390, 800))
 	w.look("batch-phone")
 	b.doubleClick("footer .main")

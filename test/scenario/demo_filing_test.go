@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// TestDemoRecords files a paper of the demo under an unknown number, and then under the one that is read from its page.
+// TestDemoRecords files a paper of the demo under an unknown number, and then for the patient whom its page names.
 func TestDemoRecords(t *testing.T) {
 	ground.Peer(t, "tesseract")
 	base := startDemo(t)
@@ -36,7 +36,7 @@ func TestDemoRecords(t *testing.T) {
 	call := func(method, path, body string) (string, bool) {
 		return roundTrip(t, clerk.client, method, base+"/api/v1"+path, strings.NewReader(body), "Authorization", "Bearer "+token)
 	}
-	type item struct{ ID, Value, State, Reason string }
+	type item struct{ ID, Number, State string }
 	await := func(path string, index int) item {
 		var list struct{ Items []item }
 		waitUntil(t, path+" has a result", 5*time.Minute, func() bool {
@@ -46,19 +46,17 @@ func TestDemoRecords(t *testing.T) {
 		return list.Items[index]
 	}
 	paper := "/faxes/" + await("/faxes/received?department=Medical+records&search=Ashcombe", 0).ID
-	file := func(number string) {
+	file := func(number string) (string, bool) {
 		fields := `{"Patient number":"` + number + `","Kind of paper":"Letter"}`
-		find(`"state"`)(call("POST", paper+"/filings", `{"papers":[{"destination":"Patient records","fields":`+fields+`}]}`))
+		return call("POST", paper+"/filings", `{"papers":[{"destination":"Patient records","fields":`+fields+`}]}`)
 	}
-	printed := await(paper+"/suggestions/Patient%20records", 0).Value
-	file("2222222")
-	refused := await(paper+"/filings", 0)
-	file(printed)
-	accepted := await(paper+"/filings", 1)
-	if !strings.Contains(refused.Reason, "No patient has the number 2222222") || accepted.State != "delivered" {
-		t.Fatalf("the filings are %+v and %+v", refused, accepted)
+	find(`(?s)1949-08-09.*1982-05-14`)(call("POST", paper+"/people/Patient%20records", `{"search":"Kowalczyk"}`))
+	find("nobody with this number")(file("2222222"))
+	find(`"state"`)(file(await(paper+"/people/Patient%20records", 0).Number))
+	if accepted := await(paper+"/filings", 0); accepted.State != "delivered" {
+		t.Fatalf("the filing is %+v", accepted)
 	}
-	pdf := find(`(?s)This is a simulation.*Daniel Whitfield\s+<td><a href="(.*?)">Letter`)(records.get("/"))
+	pdf := find(`(?s)This is a simulation.*Daniel Whitfield, born 1978-11-02\s+<td><a href="(.*?)">Letter`)(records.get("/"))
 	find(`>filing \(`)(admin.get("/admin/deliveries"))
 	waitUntil(t, "the report counts a later paper, which nobody has taken", 5*time.Minute, func() bool {
 		page, _ := admin.get("/admin/reports")

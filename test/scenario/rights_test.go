@@ -263,6 +263,10 @@ var requests = map[string]request{
 	wire.AskPutFilingDestination.Name: {always(&wire.PutFilingDestination{Change: fax.FilingDestinationChange{
 		FilingDestination: fax.FilingDestination{Name: "none", Kind: fax.KindHL7, Address: "127.0.0.1:9", Departments: []string{"none"}},
 	}}), fax.NotFound},
+	wire.AskPutFilingLookup.Name: {always(&wire.PutFilingLookup{Change: fax.FilingLookupChange{
+		FilingLookup: fax.FilingLookup{Destination: "none"},
+	}}), fax.NotFound},
+	wire.AskTestFilingLookup.Name: {always(&wire.TestFilingLookup{Name: "none", Search: "Quinn"}), fax.NotFound},
 
 	wire.AskRetentionHolds.Name:    {always(&wire.Done{}), answered},
 	wire.AskPutRetentionHold.Name:  {always(&wire.PutRetentionHold{Fax: "none"}), fax.NotFound},

@@ -109,17 +109,15 @@ func followReferral(b *browser) {
 	b.awaitText("Tomorrow at 9.")
 	b.screenshot("received")
 	records := b.script(`document.querySelector(".guide a").origin`)
-	b.press(".actions > [commandfor=forward]", "#forward-to")
-	b.press("#forward [name=destination]", ".suggestions img")
+	b.press(".actions > [data-file]", ".people input")
+	b.press(".people input", ".people :checked")
 	b.write("#parts .field select", "r") // the kind of paper
-	waitUntil(b.t, "the values count as read", readyTimeout, func() bool {
-		return b.poll(`String(document.querySelector("#parts .field :is(input, select):not(.seen)"))`) == "null"
-	})
+	b.awaitText("File for Tomasz Kowalczyk, 9 August 1949")
 	b.screenshot("filing")
 	b.press("#filing .main", "#rows")
 	b.do("open the records system", chromedp.Navigate(records))
 	b.awaitText("Referral (PDF)")
-	b.expect(`document.querySelector("td + td").innerText`, "2047713 Tomasz Kowalczyk")
+	b.expect(`document.querySelector("td + td").innerText`, "2047713 Tomasz Kowalczyk, born 1949-08-09")
 	b.open("/todo")
 	become("records")
 }

@@ -48,7 +48,7 @@ var exempt = map[string]string{
 
 	"it needs an exact oracle; see TestModelApplication": `PutApplication PutApplicationToken`,
 	"it needs a records system; see TestModelFilingAtCutOffSite, and TestFilingStories in node/desk": `FileFax
-		PutFilingDestination DropFilingDestination`,
+		PutFilingDestination DropFilingDestination PutFilingLookup`,
 
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 

@@ -60,6 +60,9 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 		return err
 	}
 	_, err = client.PutFilingDestination(ctx, fax.FilingDestinationChange{FilingDestination: s.records.destination(), Replace: true})
+	if err == nil {
+		err = client.PutFilingLookup(ctx, fax.FilingLookupChange{FilingLookup: s.records.lookup()})
+	}
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,15 +21,27 @@ const (
 	referredPatient = "2047713" // of the urgent referral
 )
 
-// patients holds the names of the patients in papers.ps, by the number that is printed there.
-var patients = map[string]string{
-	"2047713": "Tomasz Kowalczyk",
-	"3158824": "Greta Mueller",
-	"4269935": "Samuel Adeyemi",
-	"5370046": "Daniel Whitfield",
+// patients holds the patients of papers.ps, and a namesake of the one who is referred.
+var patients = []fax.FoundPerson{
+	{Number: "1936602", Name: "Kowalczyk", Given: "Tomasz", Born: "1982-05-14"},
+	{Number: "2047713", Name: "Kowalczyk", Given: "Tomasz", Born: "1949-08-09"},
+	{Number: "3158824", Name: "Mueller", Given: "Greta", Born: "1961-03-24"},
+	{Number: "4269935", Name: "Adeyemi", Given: "Samuel", Born: "1987-01-30"},
+	{Number: "5370046", Name: "Whitfield", Given: "Daniel", Born: "1978-11-02"},
 }
 
-// recordsSystem simulates a hospital's archive. It receives papers as a webhook, and keeps them in memory.
+// patientName returns the name and date of birth of a patient, or "" for an unknown number.
+func patientName(number string) string {
+	for _, p := range patients {
+		if p.Number == number {
+			return p.FullName() + ", born " + p.Born
+		}
+	}
+	return ""
+}
+
+// recordsSystem simulates a hospital's archive. It answers lookups as a SQL gateway does, receives papers as a
+// webhook, and keeps them in memory.
 type recordsSystem struct {
 	url string
 
@@ -66,11 +79,36 @@ func (rs *recordsSystem) destination() fax.FilingDestination {
 	}
 }
 
+func (rs *recordsSystem) lookup() fax.FilingLookup {
+	return fax.FilingLookup{
+		Destination: rs.destination().Name,
+		URL:         rs.url + "/patients?number={number}&born={born}&name={name}",
+		Fill:        []string{patientNumber + "=" + fax.ColumnNumber},
+	}
+}
+
+// findPatients responds with the patients that have the number, the date of birth or the start of the name.
+func findPatients(w http.ResponseWriter, r *http.Request) {
+	found, name := []fax.FoundPerson{}, fax.Fold(r.FormValue("name"))
+	for _, p := range patients {
+		if p.Number == r.FormValue("number") || p.Born == r.FormValue("born") || name != "" && strings.HasPrefix(fax.Fold(p.Name), name) {
+			found = append(found, p)
+		}
+	}
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(found) // the server may be gone
+}
+
 func (rs *recordsSystem) handler(back func() string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /papers", rs.receive)
+	mux.HandleFunc("GET /patients", findPatients)
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		page := map[string]any{"Patients": patients, "Papers": rs.list(), "Back": back()}
+		names := map[string]string{}
+		for _, p := range patients {
+			names[p.Number] = patientName(p.Number)
+		}
+		page := map[string]any{"Patients": names, "Papers": rs.list(), "Back": back()}
 		_ = panelTemplate().ExecuteTemplate(w, "records", page) // the browser may be gone
 	})
 	mux.HandleFunc("GET /papers/{document}", func(w http.ResponseWriter, r *http.Request) {
@@ -101,7 +139,7 @@ func (rs *recordsSystem) receive(w http.ResponseWriter, r *http.Request) {
 	}
 	paper := message.Data
 	number := paper.Fields[patientNumber]
-	if patients[number] == "" && !(paper.Test && number == "TEST") {
+	if patientName(number) == "" && !(paper.Test && number == "TEST") {
 		http.Error(w, "No patient has the number "+number+".", http.StatusUnprocessableEntity)
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/books"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/lookup"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 )
 
@@ -31,6 +32,7 @@ type Config struct {
 	Calls     CallSource
 	Trunks    TrunkSource
 	Recorders recording.Cluster
+	Lookups   *lookup.Service
 }
 
 // HeaderWriter adds a header to the pages of a document and returns the new document and

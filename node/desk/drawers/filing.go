@@ -24,20 +24,24 @@ func (d Drawers) UsableDestinations(context.Context) ([]fax.FilingDestination, e
 		return nil, err
 	}
 	usable, err := d.Ledger.FilingDestinations(a.Name)
+	lookups, errLookups := d.Ledger.FilingLookups()
 	for i, t := range usable {
-		usable[i] = fax.FilingDestination{Name: t.Name, Fields: t.Fields}
+		usable[i] = fax.FilingDestination{Name: t.Name, Fields: lookups[t.Name].Filling(t.Fields)}
 	}
-	return usable, err
+	return usable, cmp.Or(err, errLookups)
 }
 
 func (d Drawers) usableDestination(ctx context.Context, name string) (fax.FilingDestination, error) {
 	usable, err := d.UsableDestinations(ctx)
+	if err != nil {
+		return fax.FilingDestination{}, err
+	}
 	for _, t := range usable {
 		if fax.Fold(t.Name) == fax.Fold(naming.Composed(name)) {
-			return t, err
+			return t, nil
 		}
 	}
-	return fax.FilingDestination{}, cmp.Or(err, fax.Errorf(fax.NotFound, "there is no destination %.80q that you may use", name))
+	return fax.FilingDestination{}, fax.Errorf(fax.NotFound, "there is no destination %.80q that you may use", name)
 }
 
 // Filings returns the filings of a received fax, oldest first.
@@ -50,7 +54,8 @@ func (d Drawers) Filings(ctx context.Context, id string) ([]fax.Filing, error) {
 }
 
 // File queues the papers of a received fax for their destinations, and returns the filings. A repeat with the
-// same key returns them in their present state. Refused values give a fax.FieldErrors.
+// same key returns them in their present state. Refused values give a fax.FieldErrors. A destination's lookup must
+// confirm the number of each paper.
 func (d Drawers) File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, error) {
 	d.catchUp(ctx)
 	at, err := d.workplace(ctx, fax.ScopeAssign, r.List, r.Fax)
@@ -108,7 +113,6 @@ func (d Drawers) checkPapers(ctx context.Context, c *ledger.FileFax, r fax.Filin
 	case !slices.ContainsFunc(r.Papers, func(p fax.Paper) bool { return p.Destination != "" }):
 		return fax.Errorf(fax.Invalid, "choose a destination")
 	}
-	var refused fax.FieldErrors
 	for i, paper := range r.Papers {
 		var p ledger.StoredPaper
 		p.Part, err = partFor(paper, c.LeftOut, count, len(r.Papers) == 1)
@@ -119,24 +123,10 @@ func (d Drawers) checkPapers(ctx context.Context, c *ledger.FileFax, r fax.Filin
 		if len(r.Papers) == 1 && len(p.Pages) == count {
 			p.ID = c.Fax
 		}
-		if paper.Destination != "" || len(paper.Fields) > 0 {
-			t, err := d.usableDestination(ctx, paper.Destination)
-			if err != nil {
-				return err
-			}
-			values, errs := t.Values(naming.ComposedMap(paper.Fields))
-			for _, e := range errs {
-				refused = append(refused, fax.FieldError{Paper: i, Field: e.Field, Err: e.Err})
-			}
-			p.Destination, p.Fields = t.Name, values
-		}
 		c.Papers = append(c.Papers, p)
 	}
-	if len(refused) > 0 {
-		return refused
-	}
-	if r.Confirm {
-		return nil
+	if err := d.checkValues(ctx, r.Papers, c.Papers); err != nil || r.Confirm {
+		return err
 	}
 	return checkNoSharedPage(c.Papers)
 }

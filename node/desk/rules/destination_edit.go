@@ -67,14 +67,14 @@ func (r Rules) editEndpoint(name string, from ledger.Endpoint, e fax.Destination
 	return ledger.Endpoint{Address: t.Address, HeaderName: t.HeaderName, SealedHeader: sealed}, err
 }
 
-// unsealer is an optional part of SettingsStore.
-type unsealer interface {
+// Unsealer is an optional part of SettingsStore.
+type Unsealer interface {
 	Unseal(sealed []byte, binding string) (string, error)
 }
 
 // moveHeader encrypts a header for another path. It refuses another host, at which an administrator could read the header.
 func (r Rules) moveHeader(from ledger.Endpoint, binding string, to fax.Destination) (sealed []byte, err error) {
-	if store, ok := r.cfg.Settings.(unsealer); ok && sameOrigin(from.Address, to.Address) {
+	if store, ok := r.cfg.Settings.(Unsealer); ok && sameOrigin(from.Address, to.Address) {
 		if value, err := store.Unseal(from.SealedHeader, binding); err == nil {
 			return r.cfg.Settings.Seal(value, ledger.SealedFor(to)), nil
 		}

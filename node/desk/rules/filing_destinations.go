@@ -31,6 +31,10 @@ func (r Rules) FilingDestinations(context.Context) ([]fax.FilingDestination, err
 func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error) {
 	t := ledger.FilingDestination{FilingDestination: composedDestination(c.FilingDestination)}
 	err = r.AdministerIf(ctx, func(a fax.Account) (err error) {
+		if c.FromOlderClient {
+			old, _ := r.Ledger.FilingDestination(t.Name) // a new destination has nothing to keep
+			keepNewerSettings(&t.FilingDestination, old.FilingDestination)
+		}
 		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.CA))
 		if err == nil {
 			err = r.checkFilingAddress(ctx, t.FilingDestination)
@@ -61,9 +65,28 @@ func composedDestination(t fax.FilingDestination) fax.FilingDestination {
 	t.Departments, t.Fields = cleanAll(t.Departments), slices.Clone(t.Fields)
 	for i := range t.Fields {
 		f := &t.Fields[i]
-		f.Name, f.Choices = clean(f.Name), cleanAll(f.Choices)
+		f.Name, f.Choices, f.Labels = clean(f.Name), cleanAll(f.Choices), cleanAll(f.Labels)
+		f.Date, f.FilledWith = strings.ToUpper(clean(f.Date)), ""
 	}
 	return t
+}
+
+// keepNewerSettings gives t those settings of old that release 0.8 lacks, as far as they still apply.
+func keepNewerSettings(t *fax.FilingDestination, old fax.FilingDestination) {
+	for _, was := range old.Fields {
+		i := slices.IndexFunc(t.Fields, func(f fax.FilingField) bool { return fax.Fold(f.Name) == fax.Fold(was.Name) })
+		if i < 0 {
+			continue
+		}
+		f := &t.Fields[i]
+		f.Labels = slices.DeleteFunc(was.Labels, func(text string) bool {
+			choice, _ := fax.SplitLabel(text)
+			return !slices.Contains(f.Choices, choice)
+		})
+		if f.Pattern == "" && len(f.Choices) == 0 {
+			f.Date = was.Date
+		}
+	}
 }
 
 // checkFilingAddress validates what depends on the kind of t, except the URL of a webhook.
@@ -114,7 +137,7 @@ func (r Rules) DropFilingDestination(ctx context.Context, name string) error {
 }
 
 // TestFilingDestination makes one attempt to deliver a made-up paper, and returns the ended delivery. A field
-// that is not given has its first choice, or else the value TEST, which is nobody's number.
+// that is not given has its first choice, today's date, or else the value TEST, which is nobody's number.
 func (r Rules) TestFilingDestination(ctx context.Context, name string, fields map[string]string) (fax.Delivery, error) {
 	var test ledger.Enqueue
 	err := r.AdministerIf(ctx, func(fax.Account) error {
@@ -156,6 +179,9 @@ func testValues(t fax.FilingDestination, given map[string]string) (string, error
 		return "", refused
 	}
 	for i, f := range t.Fields {
+		if f.Date != "" {
+			values[i].Value = cmp.Or(values[i].Value, f.FormatDate(time.Now()))
+		}
 		values[i].Value = cmp.Or(values[i].Value, cmp.Or(f.Choices...), "TEST")
 	}
 	text, err := json.Marshal(values)

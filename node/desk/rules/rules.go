@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/internal/lookup"
 )
 
 // Config holds the dependencies of Rules.
@@ -37,6 +38,7 @@ type Config struct {
 	AddAlarms func(stored []fax.Alarm) []fax.Alarm
 	// OwnNumbers lists the cluster's own numbers. If it is nil, there are none.
 	OwnNumbers func() ([]fax.OwnNumber, error)
+	Lookups    *lookup.Service
 	// NewToken creates a join token.
 	NewToken func(ctx context.Context, by string, uses int, life time.Duration) (string, error)
 }

@@ -7,6 +7,7 @@
 package disclosure
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/activity"
@@ -64,6 +65,17 @@ func Delivered(kind, place, deliveryID string) Way {
 // SignaturePreviewed is the way of the user's signature on the pages with the given hash.
 func SignaturePreviewed(hash string) Way {
 	return Way{action: "preview-signature", period: viewPeriod, instance: hash}
+}
+
+// Searched is the way of the people whom a search in a records system has found for a fax. The text of the search is
+// not recorded, because entries cannot be deleted with the fax.
+func Searched(destination string, people int) Way {
+	return Way{action: "search-records", detail: fmt.Sprintf("%s: %d", destination, people)}
+}
+
+// Matched is like Searched, for the people whom the pages name.
+func Matched(destination string, people int) Way {
+	return Way{action: "match-records", detail: fmt.Sprintf("%s: %d", destination, people), period: viewPeriod}
 }
 
 // WithoutPages starts the result of a mail that has announced a received fax without attaching it.

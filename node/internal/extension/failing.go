@@ -4,6 +4,7 @@ package extension
 
 import (
 	"io"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -72,6 +73,12 @@ func (Unsupported) UsableDestinations(ctx) ([]fax.FilingDestination, error) {
 }
 func (Unsupported) SuggestFields(ctx, string, string) ([]fax.FieldSuggestion, fax.ReadingState, error) {
 	return *new([]fax.FieldSuggestion), *new(fax.ReadingState), errMissing
+}
+func (Unsupported) Candidates(ctx, string, string, time.Duration) (fax.FoundPeople, error) {
+	return *new(fax.FoundPeople), errMissing
+}
+func (Unsupported) SearchPeople(ctx, string, string, string) (fax.FoundPeople, error) {
+	return *new(fax.FoundPeople), errMissing
 }
 func (Unsupported) CheckVersion(ctx, string, string) error { return errMissing }
 func (Unsupported) BatchComments(ctx, string) (int, error) { return *new(int), errMissing }
@@ -210,6 +217,13 @@ func (Unsupported) PutFilingDestination(ctx, fax.FilingDestinationChange) (strin
 func (Unsupported) DropFilingDestination(ctx, string) error { return errMissing }
 func (Unsupported) TestFilingDestination(ctx, string, map[string]string) (fax.Delivery, error) {
 	return *new(fax.Delivery), errMissing
+}
+func (Unsupported) FilingLookups(ctx) ([]fax.FilingLookup, error) {
+	return *new([]fax.FilingLookup), errMissing
+}
+func (Unsupported) PutFilingLookup(ctx, fax.FilingLookupChange) error { return errMissing }
+func (Unsupported) TestFilingLookup(ctx, string, string) (fax.LookupTest, error) {
+	return *new(fax.LookupTest), errMissing
 }
 func (Unsupported) SetDestinationHeader(ctx, string, string) error         { return errMissing }
 func (Unsupported) EditDestination(ctx, string, fax.DestinationEdit) error { return errMissing }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"io"
 	"net/netip"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -80,6 +81,8 @@ type Visit interface {
 	Filings(ctx context.Context, id string) ([]fax.Filing, error)
 	UsableDestinations(ctx context.Context) ([]fax.FilingDestination, error)
 	SuggestFields(ctx context.Context, id, destination string) ([]fax.FieldSuggestion, fax.ReadingState, error)
+	Candidates(ctx context.Context, id, destination string, wait time.Duration) (fax.FoundPeople, error)
+	SearchPeople(ctx context.Context, id, destination, search string) (fax.FoundPeople, error)
 	CheckVersion(ctx context.Context, id, version string) error
 	BatchComments(ctx context.Context, id string) (int, error)
 	TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error)
@@ -173,6 +176,9 @@ type Visit interface {
 	PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error)
 	DropFilingDestination(ctx context.Context, name string) error
 	TestFilingDestination(ctx context.Context, name string, fields map[string]string) (fax.Delivery, error)
+	FilingLookups(ctx context.Context) ([]fax.FilingLookup, error)
+	PutFilingLookup(ctx context.Context, c fax.FilingLookupChange) error
+	TestFilingLookup(ctx context.Context, name, search string) (fax.LookupTest, error)
 	SetDestinationHeader(ctx context.Context, name, header string) error
 	EditDestination(ctx context.Context, name string, e fax.DestinationEdit) error
 	RotateSecret(ctx context.Context, name string) (secret string, err error)

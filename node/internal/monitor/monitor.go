@@ -291,7 +291,7 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	return nil
 }
 
-// expiryFaults returns the faults of the API tokens, and of the CAs of webhooks and filing destinations.
+// expiryFaults returns the faults of the API tokens, and of the CAs of webhooks, filing destinations and lookups.
 func expiryFaults(l *ledger.Ledger, now time.Time) ([]alarm.Condition, error) {
 	var all []expiry.Credential
 	hooks, hooksErr := l.Destinations()
@@ -302,13 +302,17 @@ func expiryFaults(l *ledger.Ledger, now time.Time) ([]alarm.Condition, error) {
 	for _, d := range targets {
 		all = append(all, expiry.Certificate("destination/"+d.Name, d.CA, ""))
 	}
+	lookups, lookupsErr := l.FilingLookups()
+	for name, lookup := range lookups {
+		all = append(all, expiry.Certificate("lookup/"+name, lookup.CA, ""))
+	}
 	tokens, err := l.AllAPITokens()
 	for _, t := range tokens {
 		if owner, _, _ := l.Account(t.Account); !owner.Disabled() { // if in doubt, it warns
 			all = append(all, expiry.Token(t, now))
 		}
 	}
-	return alarm.ExpiryFaults(expiry.Warnings(all, "", now)), cmp.Or(hooksErr, targetsErr, err)
+	return alarm.ExpiryFaults(expiry.Warnings(all, "", now)), cmp.Or(hooksErr, targetsErr, lookupsErr, err)
 }
 
 // leaverFaults returns the faults of the rules, routes, webhooks and absences that outlast an account or

@@ -13,7 +13,7 @@ var withoutHistory = []string{
 	"set-route", "drop-route", "set-routing-rule", "move-routing-rule", "drop-routing-rule",
 	"set-dial-rule", "drop-dial-rule", "set-plan-rule", "move-plan-rule", "drop-plan-rule",
 	"add-group", "set-group", "drop-group", "add-department", "set-department", "drop-department",
-	"set-destination", "remove-destination",
+	"set-destination", "remove-destination", "set-lookup", "remove-lookup",
 	"set-cover", "remove-cover", "add-webhook", "set-webhook", "set-webhook-header", "remove-webhook",
 }
 

@@ -1,35 +1,23 @@
 // @ts-check
-// The screen that splits and files a fax. The server lays out the parts and suggests their values; see filing_form.go.
+// The screen that splits and files a fax. The server lays out the parts, and offers their people and values; see filing_form.go.
 import { asking, leaveWithUndo } from "./dialogs.js";
 import { discardInput, keepInput, keptInput } from "./kept-input.js";
-import { all, load, one, post, setAddress } from "./page.js";
+import { all, load, one, post, request, setAddress } from "./page.js";
 import { t } from "./text.js";
 
-const readingTime = 400; // ms for which a value must have been in view
-const pollInterval = 2000; // ms, while the server reads the pages
+const pollInterval = 1000; // ms, while the server reads the pages or waits for the records system
 const form = one("#filing"), large = one("#large-pages"), failure = one("footer .error");
 const inputs = (where = form) => all(".field :is(input, select)", where);
 const definesParts = (/** @type {string} */ name) => /^(page|omit|to-\d+|only|then|in)$/.test(name);
 
-// An input gets the class "seen" when the user has edited it, or has had the time to read it.
-const timers = new WeakMap();
-const sight = new IntersectionObserver(entries => {
-  for (const { target, intersectionRatio } of entries) {
-    clearTimeout(timers.get(target));
-    if (intersectionRatio >= .9) timers.set(target, setTimeout(() => target.classList.add("seen"), readingTime));
-  }
-}, { threshold: .9 });
-
 /** @param {HTMLElement} input */
 function reveal(input) {
-  const part = input.closest("fieldset");
-  if (!part?.matches(":focus-within")) one(`[data-part="${part?.id}"]`)?.scrollIntoView({ block: "nearest" });
-  part?.scrollIntoView({ block: "nearest" });
+  input.closest("fieldset")?.scrollIntoView({ block: "nearest" });
   input.focus();
   if (input instanceof HTMLInputElement) input.select();
 }
 
-// A suggestion that the user has overwritten is not filled in again, after a reload or for other pages.
+// A value of a failed filing that the user has overwritten is not filled in again after a reload.
 const kept = keptInput("overwritten"), overwritten = new Set(kept?.fax === form.dataset.fax ? kept.values : []);
 const initialValue = (/** @type {HTMLInputElement} */ input) => input.defaultValue ?? one("[selected]", input)?.value;
 
@@ -42,6 +30,49 @@ function clearOverwritten(where) {
 }
 clearOverwritten(form);
 
+const chosenPerson = (/** @type {Element} */ part) => one(".people :checked", part);
+const searchBox = (/** @type {Element} */ part) => one("[type=search]", part);
+const personInput = (/** @type {Element} */ part) => chosenPerson(part) ?? one(".people input", part) ?? searchBox(part);
+
+// namePeople shows each choice on its part and on the button. The server files only for a person who was named.
+function namePeople() {
+  const button = one("footer .main");
+  for (const part of all("fieldset:has(.people)")) {
+    const person = chosenPerson(part), whose = one(".whose", part);
+    one(".find [type=hidden]", part).value = person?.value ?? "";
+    if (whose) whose.textContent = person?.dataset.title ?? whose.dataset.read;
+    if (button.dataset.unnamed) button.textContent = person ? t("File for %s", person.dataset.title) : button.dataset.unnamed;
+  }
+}
+
+/**
+ * updateCandidates shows candidates that have arrived late, unless the user has begun to search or has chosen.
+ * @param {HTMLElement} part
+ * @param {HTMLElement} fresh
+ */
+function updateCandidates(part, fresh) {
+  const list = one(".people", part), next = one(".people", fresh);
+  if (!list || chosenPerson(part) || searchBox(part).value || list.isEqualNode(next)) return;
+  const focused = one(":is(.people, .find) :focus", part);
+  list.replaceWith(next);
+  if (focused) personInput(part).focus();
+}
+
+/** @param {HTMLElement} part */
+async function search(part) {
+  const box = searchBox(part), text = box.value, fields = new URLSearchParams(/** @type {any} */ (new FormData(form)));
+  fields.set("search", part.id);
+  part.ariaBusy = "true";
+  const response = await request(form.action, { method: "POST", body: fields }).finally(() => { part.ariaBusy = null; });
+  if (response.status === 401) document.dispatchEvent(new Event("session-ended"));
+  if (!response.ok) throw new Error(await response.text());
+  const found = one(`[id="${part.id}"] .people`, new DOMParser().parseFromString(await response.text(), "text/html"));
+  if (!found || box.value !== text) return;
+  one(".people", part).replaceWith(found);
+  namePeople();
+  if (one(".find :focus", part)) reveal("searched" in found.dataset || !text ? personInput(part) : box);
+}
+
 // Parts are kept by their key, so that their input returns when a cut is taken back.
 const parts = new Map(all("fieldset").map(part => [part.id, part]));
 
@@ -50,7 +81,8 @@ const parts = new Map(all("fieldset").map(part => [part.id, part]));
  * @param {HTMLElement} fresh
  */
 function updatePart(fresh) {
-  const part = parts.get(fresh.id), names = (/** @type {HTMLElement} */ e) => inputs(e).map(input => input.name).join();
+  const part = parts.get(fresh.id);
+  const names = (/** @type {HTMLElement} */ e) => all(".field :is(input, select), .find input", e).map(input => input.name).join();
   if (!part || names(part) !== names(fresh)) {
     parts.set(fresh.id, fresh);
     clearOverwritten(fresh);
@@ -59,6 +91,8 @@ function updatePart(fresh) {
   const destination = one(":scope > select", part), suggestions = all(".suggestions", fresh);
   if (destination) destination.value = one(":scope > select", fresh)?.value;
   all(".suggestions", part).forEach((list, i) => { if (!list.isEqualNode(suggestions[i])) list.replaceWith(suggestions[i]); });
+  one(".whose", part)?.replaceWith(one(".whose", fresh));
+  updateCandidates(part, fresh);
   return part;
 }
 
@@ -72,9 +106,10 @@ function show(page) {
     sheets[i].dataset.part = sheet.dataset.part;
     one(".values", sheets[i]).replaceWith(one(".values", sheet));
   });
+  one("footer .main").dataset.unnamed = one("footer .main", page).dataset.unnamed ?? "";
   for (const selector of ["footer .main", "footer .hint"]) one(selector).replaceChildren(...one(selector, page).childNodes);
-  if (focused && !focused.isConnected) form.elements[focused.name]?.focus();
-  inputs().forEach(input => sight.observe(input));
+  if (focused && !focused.isConnected) form.elements[focused.name]?.focus?.();
+  namePeople();
 }
 
 let arranged = Promise.resolve();
@@ -91,29 +126,30 @@ function arrange() {
 /** @param {Document} page */
 function showErrors(page) {
   const errors = new Map(all(".field .error", page).map(e => [e.id, e.textContent]));
+  const refusals = new Map(all("fieldset", page).map(part => [part.id, one(".people .error", part)?.textContent]));
   failure.textContent = one("footer .error", page).textContent;
   show(page);
   for (const error of all(".field .error")) {
     error.textContent = errors.get(error.id);
     error.previousElementSibling.ariaInvalid = String(!!error.textContent);
   }
-  if (one("[aria-invalid=true]")) reveal(one("[aria-invalid=true]"));
+  for (const part of all("fieldset:has(.people)")) one(".people .error", part).textContent = refusals.get(part.id);
+  const first = one("[aria-invalid=true], .people .error:not(:empty)");
+  if (first) reveal(first.matches(".error") ? personInput(first.closest("fieldset")) : first);
 }
 
 async function submit() {
   await arranged;
-  const unseen = inputs().find(input => input.value && !input.matches(".seen"));
-  if (unseen) {
-    reveal(unseen);
-    throw new Error(t("Nothing was filed yet. Check these values, and confirm again."));
-  }
   const { next, text, undo } = await asking((/** @type {FormData} */ fields) => post(form.action, fields), new FormData(form));
   discardInput("overwritten");
   leaveWithUndo(next, text, undo && "/triage", { do: undo, fax: form.dataset.fax }, one("#back").href);
 }
 
-form.addEventListener("submit", (/** @type {Event} */ e) => {
+const startSearch = (/** @type {HTMLElement} */ part) => search(part).catch(error => { one(".people .error", part).textContent = error.message; });
+
+form.addEventListener("submit", (/** @type {SubmitEvent} */ e) => {
   e.preventDefault();
+  if (e.submitter?.matches(".find *")) return startSearch(/** @type {HTMLElement} */ (e.submitter.closest("fieldset")));
   if (form.ariaBusy) return;
   form.ariaBusy = "true";
   failure.textContent = "";
@@ -130,6 +166,17 @@ const chosen = new Set(all("fieldset > select")
   .filter((select, i, lists) => i > 0 && select.value !== lists[i - 1].value)
   .map(select => select.name));
 
+/**
+ * personChanged handles a choice, or typing in the search box, which takes the choice back.
+ * @param {HTMLInputElement} input
+ */
+function personChanged(input) {
+  const part = /** @type {HTMLElement} */ (input.closest("fieldset"));
+  if (input.type === "search" && chosenPerson(part)) chosenPerson(part).checked = false;
+  one(".people .error", part).replaceChildren();
+  namePeople();
+}
+
 /** @param {HTMLInputElement} input */
 function changed(input) {
   edited = true;
@@ -140,13 +187,15 @@ function changed(input) {
     if (input.value) selects.slice(selects.indexOf(input)).forEach(select => { select.value = input.value; });
   }
   if (definesParts(input.name)) return arrange();
+  if (input.matches(":is(.people, .find) *")) return personChanged(input);
   if (input.value === initialValue(input)) overwritten.delete(input.value); else overwritten.add(initialValue(input));
   keepInput({ fax: form.dataset.fax, values: [...overwritten] }, "overwritten");
-  input.classList.add("seen");
   input.ariaInvalid = "false";
   document.getElementById(input.id + "-error")?.replaceChildren();
 }
 form.addEventListener("input", (/** @type {{ target: HTMLInputElement }} */ { target }) => { if (target !== large) changed(target); });
+
+form.addEventListener("change", namePeople); // roam.js restores input with this event
 
 form.addEventListener("click", (/** @type {{ target: Element }} */ { target }) => {
   const button = target.closest("button");
@@ -161,20 +210,33 @@ form.addEventListener("click", (/** @type {{ target: Element }} */ { target }) =
   }
 });
 
+// The first page of a part comes into view when the part gets the focus. Only the list scrolls, not a phone's window.
 form.addEventListener("focusin", () => {
-  const part = one("fieldset:focus-within");
-  all("#sheets li").forEach(sheet => sheet.classList.toggle("current", sheet.dataset.part === part?.id));
+  const part = one("fieldset:focus-within"), sheet = one(`[data-part="${part?.id}"]`);
+  if (!sheet) return;
+  if (!sheet.matches(".current")) one("#sheets").scrollTop = sheet.offsetTop;
+  all("#sheets li").forEach(other => other.classList.toggle("current", other.dataset.part === part.id));
 });
 
 const missing = (/** @type {HTMLInputElement} */ input) => input.required && !input.value;
-const firstInput = (/** @type {Element} */ part) => inputs(part).find(missing) ?? inputs(part)[0] ?? one("select", part);
+const lacksPerson = (/** @type {Element} */ part) => !!searchBox(part) && !chosenPerson(part);
+
+/** @param {Element} part */
+function firstInput(part) {
+  if (lacksPerson(part)) return personInput(part);
+  return inputs(part).find(missing) ?? inputs(part)[0] ?? chosenPerson(part) ?? one("select", part);
+}
 
 // advance moves to the next missing value of the focused part, or else to the next part. After the last, it submits.
 async function advance() {
   await arranged;
   const part = one("fieldset:focus-within"), own = inputs(part ?? form), at = own.indexOf(document.activeElement);
   if (!part) return reveal(firstInput(one("fieldset")));
-  const next = at < 0 && own.length ? firstInput(part) : own.slice(at + 1).find(missing);
+  if (lacksPerson(part)) { // Enter never chooses
+    if (one(".people :focus", part)) one(".people .error", part).textContent = t("Press Space to choose a person, or search.");
+    return reveal(personInput(part));
+  }
+  const next = one(":scope > select:focus", part) && own.length ? firstInput(part) : own.slice(at + 1).find(missing);
   if (next || part.nextElementSibling) reveal(next ?? firstInput(part.nextElementSibling)); else form.requestSubmit();
 }
 
@@ -183,7 +245,11 @@ document.addEventListener("keydown", e => {
   if (e.key === "Escape" && large.checked && large.offsetParent) large.checked = false;
   else if (e.key === "Escape" && !edited) one("#back").click();
   else if (e.key === "Enter" && e.repeat) e.preventDefault();
-  else if (e.key === "Enter" && one("fieldset") && !one(":is(a, button, summary):focus")) {
+  else if (/^\S$/.test(e.key) && !e.ctrlKey && !e.metaKey && one(".people :focus")) reveal(searchBox(one("fieldset:focus-within")));
+  else if (e.key === "Enter" && one("[type=search]:focus", form)) {
+    e.preventDefault();
+    startSearch(one("fieldset:focus-within"));
+  } else if (e.key === "Enter" && one("fieldset") && !one(":is(a, button, summary):focus")) {
     e.preventDefault();
     advance();
   }
@@ -191,11 +257,11 @@ document.addEventListener("keydown", e => {
 
 async function poll() {
   await arranged;
-  if (one("#reading") && !form.ariaBusy && !document.hidden) arrange();
+  if (one("#pending") && !form.ariaBusy && !document.hidden) arrange();
   setTimeout(poll, pollInterval);
 }
 setTimeout(poll, pollInterval);
 
-inputs().forEach(input => sight.observe(input));
+namePeople();
 const first = one("fieldset") && !one(":focus") && firstInput(one("fieldset"));
 if (first) reveal(first);

@@ -31,7 +31,8 @@ func (a *app) destinationCommand() *cobra.Command {
 		Example: `  faxmesh admin destination add records folder archive --department wards
   faxmesh admin destination field records Patient --pattern '[0-9]{7}'
   faxmesh admin destination test records`,
-	}, list, a.destinationAdd(), a.destinationSet(), a.destinationField(), a.destinationTest(), remove)
+	}, list, a.destinationAdd(), a.destinationSet(), a.destinationField(), a.destinationTest(),
+		a.destinationLookup(), a.destinationTestLookup(), remove)
 }
 
 func (a *app) destinationAdd() *cobra.Command {
@@ -60,19 +61,24 @@ func (a *app) addDestinationFlags(cmd *cobra.Command, d *fax.FilingDestinationCh
 	f.BoolVar(&d.Sidecar, "sidecar", false, "folder: also write the fields to a JSON file")
 	f.BoolVar(&d.TLS, "tls", false, "hl7: connect with TLS")
 	f.StringArrayVar(&d.Constants, "constant", nil, "hl7: a value of every message, such as MSH-5=ARCHIVE; repeatable")
-	f.Func("ca-file", "webhook, hl7: PEM `file` with the certificate of a private CA", func(path string) error {
-		if path == "" {
-			return nil
-		}
-		pem, err := os.ReadFile(path)
-		d.CA = string(pem)
-		return err
-	})
+	f.Func("ca-file", "webhook, hl7: PEM `file` with the certificate of a private CA", readInto(&d.CA))
 	f.Func("header-file", "webhook: `file` with a header such as \"X-API-Key: KEY\"; - is standard input", func(path string) error {
 		header, err := a.readHeader(path)
 		d.Header = &header
 		return err
 	})
+}
+
+// readInto returns the parser of a flag that names a file. The empty name leaves text empty.
+func readInto(text *string) func(path string) error {
+	return func(path string) error {
+		if path == "" {
+			return nil
+		}
+		content, err := os.ReadFile(path)
+		*text = string(content)
+		return err
+	}
 }
 
 // setIfGiven stores the value of a flag, unless the command line omits that flag.
@@ -138,7 +144,19 @@ func (a *app) destinationField() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&field.Pattern, "pattern", "", "regular expression for the whole value")
 	f.StringVar(&field.Example, "example", "", "a value that explains the pattern to users")
-	f.StringArrayVar(&field.Choices, "choice", nil, "a possible value, instead of a pattern; repeatable")
+	f.Func("choice", "a possible `value`, instead of a pattern; repeatable", func(choice string) error {
+		field.Choices = append(field.Choices, choice)
+		return nil
+	})
+	f.Func("label", "a choice and what users see for it, as `CHOICE=LABEL`; repeatable", func(text string) error {
+		choice, _ := fax.SplitLabel(text)
+		if !slices.Contains(field.Choices, choice) {
+			field.Choices = append(field.Choices, choice)
+		}
+		field.Labels = append(field.Labels, text)
+		return nil
+	})
+	f.StringVar(&field.Date, "date", "", "the value is a date, which the destination gets in this `form`: "+strings.Join(fax.DateForms, ", "))
 	f.BoolVar(&field.Optional, "optional", false, "allow an empty value")
 	f.StringVar(&field.HL7, "hl7", "", "position in an HL7 message, such as PID-3")
 	f.BoolVar(&remove, "remove", false, "remove the field")
@@ -179,7 +197,7 @@ func (a *app) destinationTest() *cobra.Command {
 	return &cobra.Command{
 		Use:   "test NAME [FIELD=VALUE...]",
 		Short: "Send a made-up paper to a destination",
-		Long:  "Send a made-up paper, and wait for the result. An omitted field is TEST, or its first choice.",
+		Long:  "Send a made-up paper, and wait for the result. An omitted field is TEST, its first choice, or today.",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			values := map[string]string{}

@@ -47,9 +47,13 @@ and never shown again. Pending deliveries get the new header.`,
 	return cmd
 }
 
-// readHeader returns the header in a file, or "" if path is "". A header is never an argument,
-// which other users of the machine could see.
 func (a *app) readHeader(path string) (string, error) {
+	return a.readSecret(path, "a line such as Authorization: Bearer TOKEN")
+}
+
+// readSecret returns the text in a file, or "" if path is "". A secret is never an argument,
+// which other users of the machine could see. expected describes the content.
+func (a *app) readSecret(path, expected string) (string, error) {
 	if path == "" {
 		return "", nil
 	}
@@ -63,9 +67,9 @@ func (a *app) readHeader(path string) (string, error) {
 		in = f
 	}
 	data, err := io.ReadAll(io.LimitReader(in, 4*fax.MaxHeader)) // too long even as UTF-16
-	header := strings.TrimSpace(intake.Text(data))
-	if err == nil && header == "" {
-		err = fmt.Errorf("%s is empty; it needs a line such as Authorization: Bearer TOKEN", path)
+	secret := strings.TrimSpace(intake.Text(data))
+	if err == nil && secret == "" {
+		err = fmt.Errorf("%s is empty; it needs %s", path, expected)
 	}
-	return header, err
+	return secret, err
 }

@@ -27,7 +27,7 @@ func AddField(values map[string]string, arg string) error {
 func fieldsOf(d fax.FilingDestination) string {
 	var texts []string
 	for _, f := range d.Fields {
-		text := f.Name + "=" + cmp.Or(strings.Join(f.Choices, "|"), f.Pattern, "TEXT")
+		text := f.Name + "=" + cmp.Or(strings.Join(f.Choices, "|"), f.Pattern, f.Date, "TEXT")
 		if f.Optional {
 			text = "[" + text + "]"
 		}

@@ -45,6 +45,11 @@ func (l *Locale) Date(t time.Time) string {
 	return l.T("%s %s %s#date", weekday, day, month)
 }
 
+// Day formats a date without a time zone, such as a date of birth, as "23 February 1974".
+func (l *Locale) Day(t time.Time) string {
+	return l.T("%s %s %s#day", strconv.Itoa(t.Day()), l.months()[t.Month()-1], strconv.Itoa(t.Year()))
+}
+
 func (l *Locale) months() []string {
 	return strings.Fields(l.T("January February March April May June July August September October November December"))
 }

@@ -1,0 +1,103 @@
+package drawers
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
+	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/node/internal/lookup"
+)
+
+// faxLookup is the lookup of a destination, for a caller who may file a fax there.
+type faxLookup struct {
+	*lookup.Source
+	account     fax.Account
+	fax         fax.ReceivedFax
+	destination fax.FilingDestination
+}
+
+func (d Drawers) openLookup(ctx context.Context, id, destination string) (l faxLookup, err error) {
+	if _, err := access.WithScopes(d.Person, fax.ScopeView|fax.ScopeAssign, 0); err != nil {
+		return l, err
+	}
+	at, err := d.workplace(ctx, fax.ScopeAssign, "", id)
+	if err != nil {
+		return l, err
+	}
+	l.account = at.account
+	l.fax, err = sight.Of(d.Office, at.account).Received(at.id)
+	if err != nil {
+		return l, err
+	}
+	l.destination, err = d.usableDestination(ctx, destination)
+	if err != nil {
+		return l, err
+	}
+	l.Source, err = d.cfg.Lookups.Open(l.destination)
+	return l, err
+}
+
+// Candidates returns the people in a destination's records system whom the pages of a received fax name. If the
+// records system needs longer than wait, and that is not 0, the result is pending.
+func (d Drawers) Candidates(ctx context.Context, id, destination string, wait time.Duration) (fax.FoundPeople, error) {
+	l, err := d.openLookup(ctx, id, destination)
+	if err != nil {
+		return fax.FoundPeople{}, err
+	}
+	state, reading, err := d.OpenReading(ctx, l.fax.ID)
+	if reading == nil {
+		return fax.FoundPeople{Pending: state == fax.ReadingPending}, err
+	}
+	field, _ := l.destination.NumberField()
+	var pages []lookup.Page
+	for i := range reading.Pages {
+		pages = append(pages, lookup.Page{Words: search.WordsOf(&reading.Pages[i]), Numbers: numbersOn(reading.Pages[i], field)})
+	}
+	found, err := l.Candidates(ctx, pages, l.fax.At.Time(), wait)
+	if err == nil && !found.Pending {
+		err = d.Disclose(l.account, disclosure.Matched(l.destination.Name, len(found.People)), l.fax.ID)
+	}
+	if err != nil {
+		return fax.FoundPeople{}, err
+	}
+	found.Pending = found.Pending || state == fax.ReadingPending
+	return found, nil
+}
+
+// numbersOn returns the values on a page that fit the pattern of a field, with the doubtful ones last.
+func numbersOn(page fax.PageReading, field fax.FilingField) []string {
+	if field.Pattern == "" {
+		return nil
+	}
+	var likely, doubtful []string
+	for _, s := range valuesOn(page, field, field.Matcher()) {
+		if s.Doubtful {
+			doubtful = append(doubtful, s.Value)
+		} else {
+			likely = append(likely, s.Value)
+		}
+	}
+	return slices.Concat(likely, doubtful)
+}
+
+// SearchPeople searches a destination's records system for the person of a received fax. text is a number, or the start
+// of a surname with an optional given name and date of birth.
+func (d Drawers) SearchPeople(ctx context.Context, id, destination, text string) (fax.FoundPeople, error) {
+	l, err := d.openLookup(ctx, id, destination)
+	if err != nil {
+		return fax.FoundPeople{}, err
+	}
+	found, err := l.Search(ctx, fax.Fold(l.account.Name), text)
+	if err == nil {
+		err = d.Disclose(l.account, disclosure.Searched(l.destination.Name, len(found.People)), l.fax.ID)
+	}
+	if err != nil {
+		return fax.FoundPeople{}, err
+	}
+	return found, nil
+}

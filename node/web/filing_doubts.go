@@ -1,0 +1,88 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
+)
+
+// missedCuts describes, for each part that is filed, a page that seems to belong to somebody else.
+func (r *request) missedCuts(p *filingPage) (doubts []string) {
+	reading := r.reading(p.ID)
+	values, people := map[string][]fax.FieldSuggestion{}, map[string]fax.FoundPeople{} // by destination
+	for _, part := range p.Parts {
+		to := part.Destination
+		if to == "" || part.People != nil && part.Shown == nil { // the desk refuses a part without a person
+			continue
+		}
+		if _, ok := values[to]; !ok { // filing needs neither result
+			values[to], _, _ = r.visit.SuggestFields(r.Context(), p.ID, to)
+			if part.People != nil {
+				people[to], _ = r.visit.Candidates(r.Context(), p.ID, to, 0)
+			}
+		}
+		doubt := cmp.Or(r.otherCandidate(part, people[to].People), r.otherName(part, reading), r.otherInput(part, values[to]))
+		if doubt != "" {
+			doubts = append(doubts, doubt)
+		}
+	}
+	return doubts
+}
+
+// otherCandidate describes a page of the part that has candidates, but not the chosen person.
+func (r *request) otherCandidate(part *filingPart, candidates []fax.FoundPerson) string {
+	for _, page := range part.Pages {
+		named := candidatesOn(candidates, page)
+		if len(named) > 0 && !slices.ContainsFunc(named, func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number }) {
+			return r.T("Page %d names %s, but would be filed for %s.", page, r.foundRow(named[0]).Title, part.People.Chosen.Title)
+		}
+	}
+	return ""
+}
+
+// otherName describes two pages of the part that name different people.
+func (r *request) otherName(part *filingPart, reading *fax.Reading) string {
+	var last search.NamedPage
+	lastPage := 0
+	for _, page := range part.Pages {
+		named, ok := textOf(reading, page).Named()
+		if !ok {
+			continue
+		}
+		if lastPage != 0 && named.Differs(last) {
+			return r.T("Page %d names “%s”, but page %d names “%s”.", lastPage, last.Name, page, named.Name)
+		}
+		last, lastPage = named, page
+	}
+	return ""
+}
+
+// otherInput describes a page of the part that shows another value than was entered.
+func (r *request) otherInput(part *filingPart, found []fax.FieldSuggestion) string {
+	for _, input := range part.Inputs {
+		if input.Pattern == "" || input.Value == "" {
+			continue
+		}
+		if s, ok := otherValue(found, part.Pages, input); ok {
+			return r.T("Page %d shows %s, but would be filed under %s.", s.Page, s.Value, input.Name+" "+input.Value)
+		}
+	}
+	return ""
+}
+
+// otherValue returns a value on one of the pages that lacks the input's own. A single value that the user has
+// corrected is none.
+func otherValue(all []fax.FieldSuggestion, pages []int, input *filingInput) (fax.FieldSuggestion, bool) {
+	elsewhere := func(s fax.FieldSuggestion) bool { return s.Field != input.Name || !slices.Contains(pages, s.Page) }
+	all = slices.DeleteFunc(slices.Clone(all), elsewhere)
+	for _, s := range all {
+		confirms := func(x fax.FieldSuggestion) bool { return x.Page == s.Page && x.Value == input.Value }
+		differs := func(x fax.FieldSuggestion) bool { return x.Page != s.Page && x.Value != s.Value }
+		if !slices.ContainsFunc(all, confirms) && slices.ContainsFunc(all, differs) {
+			return s, true
+		}
+	}
+	return fax.FieldSuggestion{}, false
+}

@@ -1,0 +1,161 @@
+package web
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// candidateWait is how long the screen waits for a slow records system. It then appears without candidates, and polls.
+const candidateWait = time.Second
+
+// personChoice is the list from which the user chooses whose paper a part is. Its inputs have the part's key and these
+// suffixes, which no field can have:
+//
+//	=person  the Token of the chosen row
+//	=named   the Token of the row that the screen has named
+//	=search  the text to search for
+type personChoice struct {
+	Field    string // gets the number
+	Rows     []foundRow
+	Chosen   foundRow // zero if there is none
+	Search   string
+	Searched bool // Rows are the result of Search
+	Note     string
+	Wrong    string
+}
+
+type foundRow struct {
+	fax.FoundPerson
+	Token    string // the person as JSON; the desk compares it with the records system
+	Birthday string
+	Title    string // the name and the date of birth
+	Where    string // the pages that name the person
+}
+
+func (r *request) foundRow(p fax.FoundPerson) foundRow {
+	token, _ := json.Marshal(fax.FoundPerson{Number: p.Number, Name: p.Name, Given: p.Given, Born: p.Born}) // it has only strings
+	row := foundRow{FoundPerson: p, Token: string(token), Birthday: p.Born, Title: p.FullName()}
+	if day, err := time.Parse(time.DateOnly, p.Born); err == nil {
+		row.Birthday = r.Day(day)
+	}
+	if row.Birthday != "" {
+		row.Title += ", " + row.Birthday
+	}
+	if len(p.Pages) > 0 {
+		row.Where = r.namePages(p.Pages)
+	}
+	return row
+}
+
+// loadPersonChoice gives a part the posted choice, if its destination has a lookup. A search takes the choice back.
+func (r *request) loadPersonChoice(part *filingPart, to fax.FilingDestination) {
+	field, ok := to.NumberField()
+	if !ok {
+		return
+	}
+	part.People = &personChoice{Field: field.Name, Search: r.field(part.Key + "=search")}
+	var chosen fax.FoundPerson
+	if json.Unmarshal([]byte(r.field(part.Key+"=person")), &chosen) == nil && r.field("search") != part.Key {
+		part.People.Chosen, part.Shown, part.Fields[field.Name] = r.foundRow(chosen), &chosen, chosen.Number
+	}
+}
+
+// Named returns the person of the only part that is filed, or "".
+func (p *filingPage) Named() string {
+	for _, part := range p.Parts {
+		if part.People != nil && p.Filed() == 1 {
+			return part.People.Chosen.Title
+		}
+	}
+	return ""
+}
+
+// hasUnnamedChoice reports whether the user has chosen a person whom the screen has not named, as without scripts.
+func (r *request) hasUnnamedChoice(part *filingPart) bool {
+	return part.People != nil && part.People.Chosen.Token != r.field(part.Key+"=named")
+}
+
+// candidatesOn returns those of the people whom one of the pages names, with only these pages.
+func candidatesOn(people []fax.FoundPerson, pages ...int) (found []fax.FoundPerson) {
+	for _, p := range people {
+		p.Pages = slices.DeleteFunc(slices.Clone(p.Pages), func(page int) bool { return !slices.Contains(pages, page) })
+		if len(p.Pages) > 0 {
+			found = append(found, p)
+		}
+	}
+	return found
+}
+
+// listPeople adds the candidates of each part, or the result of its search.
+func (r *request) listPeople(p *filingPage) {
+	type result struct {
+		fax.FoundPeople
+		err error
+	}
+	results := map[string]result{} // by destination
+	for _, part := range p.Parts {
+		c := part.People
+		if c == nil {
+			continue
+		}
+		candidates, ok := results[part.Destination]
+		if !ok {
+			candidates.FoundPeople, candidates.err = r.visit.Candidates(r.Context(), p.ID, part.Destination, candidateWait)
+			results[part.Destination] = candidates
+		}
+		own := candidatesOn(candidates.People, part.Pages...)
+		switch {
+		case candidates.err != nil:
+			c.Wrong = r.errorText(r.Request, r.Locale, candidates.err)
+		case candidates.Pending:
+			p.Pending = r.T("Looking for the people on the pages…")
+		case candidates.Incomplete:
+			c.Note = r.T("The list may be incomplete.")
+		case len(own) == 0:
+			c.Note = r.T("No record matches the text of these pages. Search for the person.")
+		}
+		p.captionSheets(own)
+		if r.field("search") == part.Key && c.Search != "" {
+			own = r.searchPeople(p, part, own)
+		}
+		for _, person := range own {
+			c.Rows = append(c.Rows, r.foundRow(person))
+		}
+		if c.Chosen.Token != "" && !slices.ContainsFunc(c.Rows, func(row foundRow) bool { return row.Token == c.Chosen.Token }) {
+			c.Rows = append(c.Rows, c.Chosen)
+		}
+	}
+}
+
+// captionSheets replaces the names that were read on pages with those of their candidates.
+func (p *filingPage) captionSheets(candidates []fax.FoundPerson) {
+	names := map[int][]string{}
+	for _, person := range candidates {
+		for _, page := range person.Pages {
+			names[page] = append(names[page], person.FullName())
+			p.sheet(page).Values = names[page]
+		}
+	}
+}
+
+// searchPeople returns the result of the part's search, or else its candidates.
+func (r *request) searchPeople(p *filingPage, part *filingPart, candidates []fax.FoundPerson) []fax.FoundPerson {
+	c := part.People
+	found, err := r.visit.SearchPeople(r.Context(), p.ID, part.Destination, c.Search)
+	c.Note, c.Wrong, c.Searched = "", "", len(found.People) > 0
+	switch {
+	case err != nil:
+		c.Wrong = r.errorText(r.Request, r.Locale, err)
+	case found.Incomplete:
+		c.Note = r.T("The list may be incomplete.")
+	case !c.Searched:
+		c.Wrong = r.T("Nobody was found. Try three letters of the surname with the date of birth. A new person must be registered first.")
+	}
+	if !c.Searched {
+		return candidates
+	}
+	return found.People
+}

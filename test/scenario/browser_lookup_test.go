@@ -1,0 +1,93 @@
+//go:build linux
+
+package scenario
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestBrowserFilesForConfirmedPerson(t *testing.T) {
+	w := newRecordsWard(t)
+	var down atomic.Bool
+	var stalled sync.RWMutex
+	records := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		stalled.RLock()
+		defer stalled.RUnlock()
+		if down.Load() {
+			out.WriteHeader(http.StatusBadGateway)
+		}
+		_ = json.NewEncoder(out).Encode([]fax.FoundPerson{
+			{Number: "1000001", Name: "Quinn", Given: "Grace", Born: "1974-02-23"},
+			{Number: "1000002", Name: "Quinn", Given: "Grace", Born: "1991-07-30"},
+			{Number: "1000003", Name: "Winter", Given: "Olga", Born: "1942-03-26"},
+		})
+	}))
+	defer records.Close()
+	l := fax.FilingLookup{Destination: "Records", URL: records.URL + "?n={number}&b={born}&s={name}", Fill: []string{"Patient=number"}}
+	must(0, w.admin.PutFilingLookup(t.Context(), fax.FilingLookupChange{FilingLookup: l}))(t)
+	const (
+		grace   = "Patient: Grace Quinn\n\nDate of birth: 23.02.1974\n\nMRN: 1000003\n\n"
+		olga    = "Patient: Olga Winter\n\nDate of birth: 26.03.1942\n\n"
+		focused = `document.activeElement.dataset.title ?? document.activeElement.type`
+		button  = `document.querySelector("footer .main").textContent`
+	)
+	b, batch := w.b, w.receive(olga+"Sheet 22\n", "Unreadable\n\nSheet 23\n", grace+"Sheet 24\n")
+	w.receive(grace + "Sheet 21\n")
+
+	// Five keys. Enter chooses nobody.
+	b.open("/todo")
+	b.keys("b")
+	w.awaitScript(b, focused, "Grace Quinn, 23 February 1974")
+	b.keys("\r\r")
+	b.awaitText("Press Space")
+	b.expect(button, "File 1 paper")
+	b.keys(" ")
+	b.expect(button, "File for Grace Quinn, 23 February 1974")
+	w.look("person")
+	b.keys("\rr\r")
+	w.await("1000001 Report 21;", w.filed)
+	w.awaitScript(b, shownFax, batch)
+
+	// The screen does not wait for a slow records system. A missed cut is asked about.
+	stalled.Lock()
+	b.keys("b")
+	b.awaitText("Looking for the people")
+	stalled.Unlock()
+	w.awaitScript(b, focused, "Olga Winter, 26 March 1942")
+	b.keys(" \rl\r")
+	b.awaitText("Page 3 names Grace Quinn, 23 February 1974, but would be filed for Olga Winter")
+	w.click("#question .quiet")
+	w.click("[name=page][value='2']")
+	w.click("[name=page][value='3']")
+	w.awaitScript(b, button, "File 3 papers")
+
+	// Typing takes a choice back, and an outage keeps all input.
+	w.click("fieldset .people input")
+	b.keys("\rl\rqui\r")
+	w.awaitScript(b, focused, "Grace Quinn, 23 February 1974")
+	b.keys(" qui 30.7.91")
+	b.expect(`document.querySelectorAll(".people :checked").length`, "1")
+	b.keys("\r")
+	w.awaitScript(b, focused, "Grace Quinn, 30 July 1991")
+	down.Store(true)
+	b.keys(" \rl\r \rl\r")
+	b.awaitText("502 Bad Gateway")
+	b.expect(`[...document.querySelectorAll(".whose")].map(e => e.textContent).join("|")`,
+		"Olga Winter, 26 March 1942|Grace Quinn, 30 July 1991|Grace Quinn, 23 February 1974")
+	w.look("people")
+	b.do("use a phone", chromedp.EmulateViewport(360, 740))
+	b.expect(`document.documentElement.scrollWidth`, "360")
+	w.look("people-phone")
+	down.Store(false)
+	w.click("footer .main")
+	w.await("1000001 Letter 24;1000001 Report 21;1000002 Letter 23;1000003 Letter 22;", w.filed)
+}

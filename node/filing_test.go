@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -157,6 +158,70 @@ func TestLookupOutage(t *testing.T) {
 		}
 		if want := []string{"admin paper records: 1 <nil>\n"}; !slices.Equal(searches, want) {
 			t.Errorf("the activity record has %q, want %q", searches, want)
+		}
+	})
+}
+
+// Only south has a mail server, and its zone is a day ahead of north's, where the fax has arrived.
+func TestSubjectHasTheSitesDayAndTheTypedValues(t *testing.T) {
+	ground.Long(t)
+	zones := map[string]*time.Location{"north": time.FixedZone("", -12*60*60), "south": time.FixedZone("", 12*60*60)}
+	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+		if name == "south" {
+			withMail(nil).alter(name, c)
+		}
+		c.Receipts.Zone = zones[name]
+	}}, func(t *testing.T, w *testCluster) {
+		server := &mailServer{}
+		w.startMailServer(server)
+		to := fax.FilingDestination{Kind: fax.KindMail, Address: evaMail, FileName: "{day} {Name}"}
+		c := w.newFilingClerk(fax.FilingDestinationChange{FilingDestination: to})
+		received := must(c.ReceivedFax(t.Context(), c.id))(t)
+		received.ID, received.Node = "atnorth", "north"
+		must(w.nodes["north"].Cluster().Propose(testContext(t), ledger.Receive{Fax: received}))(t)
+		c.id = received.ID
+		c.await(c.file(1, "1:26/cv"), fax.DeliveryDone)
+		want := "Subject: " + received.At.Time().In(zones["north"]).Format(time.DateOnly) + " 1:26/cv_"
+		if raw := server.await(t, "26/cv"); !strings.Contains(raw, want) {
+			t.Errorf("the mail lacks %q:\n%.500s", want, raw)
+		}
+	})
+}
+
+// A program learns the outcome of each filing. A replaced secret still signs the papers.
+func TestFilingIsAnnounced(t *testing.T) {
+	ground.Long(t)
+	var outcomes sync.Map
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var message struct {
+			Data struct {
+				Fields  map[string]string
+				Filings []fax.Filing
+			}
+		}
+		_ = json.NewDecoder(r.Body).Decode(&message) // the test then misses its outcomes
+		for _, f := range message.Data.Filings {
+			outcomes.Store(f.Fields[0].Value+" "+string(f.State), true)
+		}
+		if name := message.Data.Fields["Name"]; name == "Bad" || name != "" && strings.Count(r.Header.Get("Webhook-Signature"), "v1,") != 2 {
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	t.Cleanup(receiver.Close)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		to := fax.FilingDestinationChange{FilingDestination: fax.FilingDestination{Kind: fax.KindWebhook, Address: receiver.URL}}
+		c := w.newFilingClerk(to)
+		to.FilingDestination, to.Replace, to.NewSecret = must(c.FilingDestinations(t.Context()))(t)[0], true, true
+		must(c.PutFilingDestination(testContext(t), to))(t)
+		hook := fax.Destination{Name: "index", Kind: fax.KindWebhook, Address: receiver.URL, Events: []fax.EventKind{fax.EventChanged}}
+		must(w.login("north", "admin").AddDestination(testContext(t), hook))(t)
+		c.file(1, "Good")
+		c.file(2, "Bad")
+		for _, want := range []string{"Good delivered", "Bad failed"} {
+			waitFor(t, "the program learns: "+want, func() bool {
+				_, ok := outcomes.Load(want)
+				return ok
+			})
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -91,6 +92,7 @@ func (n *Node) openOutbox(cfg Config) (err error) {
 		Faxes:      n.faxes,
 		Reading:    n.reading,
 		TextWaits:  func() (folder, mail time.Duration) { return n.config().Reading.FolderWait, n.config().Reading.MailWait },
+		Zone:       func() *time.Location { return cmp.Or(n.config().Receipts.Zone, time.Local) },
 		Mail:       n.openMailOut(),
 		Folders:    cfg.OutFolders,
 		Printing:   cfg.Printing,

@@ -24,11 +24,11 @@ func withFiling(c Cluster, fn func(filingCluster) error) error {
 	return fn(store)
 }
 
-// destinationsSection holds no secrets: a webhook keeps its header and its signing secret.
+// destinationsSection holds no secrets: a destination keeps its header, its signing secret and its client certificate.
 var destinationsSection = define(section{
 	name:     "destinations",
 	required: []string{"name", "kind", "address"},
-	omit:     []string{"header_name"},
+	omit:     []string{"header_name", "client_certificate"},
 }, kind[fax.FilingDestination]{
 	id: func(d fax.FilingDestination, _ Names) string { return d.Name },
 	list: func(c Cluster, ctx context.Context) (all []fax.FilingDestination, err error) {

@@ -65,9 +65,9 @@ type Filing struct {
 	By          string        `msgpack:"b" json:"by"`                         // an account, or "account/token"
 	At          Millis        `msgpack:"t" json:"at"`                         // when the user filed the fax
 	State       DeliveryState `msgpack:"s" json:"state"`                      // pending, delivered, failed or cancelled
-	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered
+	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered, or the receiver's warning
 
-	// Unsure is set after a cancellation or expiry: an attempt may have arrived without a confirmation.
+	// Unsure is set if the fax is not delivered, but an attempt may have arrived without a confirmation.
 	Unsure bool `msgpack:"u,omitempty" json:"unsure,omitempty"`
 	// Surplus is set if the destination may have a copy of these pages that somebody should remove: an earlier
 	// one, or this one, which has arrived despite its cancellation.
@@ -93,6 +93,13 @@ type FiledPaper struct {
 	By          string            `json:"by"`                // the user's account
 	Test        bool              `json:"test,omitempty"`    // the paper is made up
 	PDF         []byte            `json:"pdf,omitempty"`     // in Base64; only for a webhook
+}
+
+// FiledMessage is the body of the request that brings a paper to a webhook destination.
+type FiledMessage struct {
+	Data      FiledPaper `json:"data"`      // the paper with its PDF
+	Timestamp time.Time  `json:"timestamp"` // when the user filed it
+	Type      string     `json:"type"`      // always "filed"
 }
 
 // FieldSuggestion is text on a page that fits a field. It may be misread.

@@ -23,8 +23,8 @@ type FilingDestination struct {
 	Everybody   bool          `msgpack:"e,omitempty" json:"everybody,omitempty"`   // every account but a visitor may file here
 	Fields      []FilingField `msgpack:"f,omitempty" json:"fields,omitempty"`      // what is entered for each paper
 
-	// FileName is the name of the PDF without its extension. It may contain {date}, {id} and the names of fields in
-	// braces. {id} is appended if it is missing. The default has all fields, joined by underscores.
+	// FileName is the name of the PDF without its extension. It may contain {day}, {date}, {id} and the names of fields in
+	// braces, and for a folder slashes. {id} is appended if it is missing. The default has all fields, joined by underscores.
 	FileName string `msgpack:"fn,omitempty" json:"file_name,omitempty"`
 	Sidecar  bool   `msgpack:"s,omitempty" json:"sidecar,omitempty"` // a folder also gets a JSON file
 	TLS      bool   `msgpack:"t,omitempty" json:"tls,omitempty"`     // an HL7 receiver is reached over TLS
@@ -34,6 +34,8 @@ type FilingDestination struct {
 	Constants []string `msgpack:"c,omitempty" json:"constants,omitempty"`
 	// HeaderName names the HTTP header that authorizes the requests to a webhook, if there is one; read-only.
 	HeaderName string `msgpack:"h,omitempty" json:"header_name,omitempty"`
+	// ClientCertificate is the PEM certificate that TLS presents to a webhook or an HL7 receiver; read-only.
+	ClientCertificate string `msgpack:"cc,omitempty" json:"client_certificate,omitempty"`
 }
 
 // FilingDestinationChange adds or replaces a destination.
@@ -46,6 +48,8 @@ type FilingDestinationChange struct {
 	Header *string `msgpack:"hd,omitempty" json:"header,omitempty"`
 	// NewSecret replaces the secret that signs the requests to a webhook.
 	NewSecret bool `msgpack:"ns,omitempty" json:"new_secret,omitempty"`
+	// ClientKeyPair is a client certificate and its private key in PEM. The empty text removes them. If it is absent, they stay.
+	ClientKeyPair *string `msgpack:"kp,omitempty" json:"client_key_pair,omitempty" needs:"client certificates"`
 	// FromOlderClient keeps the stored values of the settings that release 0.8 lacks. The server sets it.
 	FromOlderClient bool `msgpack:"-" json:"-"`
 }
@@ -89,13 +93,18 @@ func (t FilingDestination) CheckFields() (err error) {
 		return err
 	}
 	literal := t.ExpandFileName(func(name string) string {
-		if !Names(names, name) && name != "date" {
+		if !Names(names, name) && name != "date" && name != "day" {
 			err = Errorf(Invalid, "the file name contains {%s}, which is no field", name)
 		}
 		return "x"
 	})
-	if !isLine(literal, MaxFieldValue/2) || strings.ContainsAny(literal, `{}<>:"/\|?*`) || literal[0] == '.' {
-		return Errorf(Invalid, "the file name is too long, starts with a dot, or contains one of %s", `{}<>:"/\|?*`)
+	forbidden := `{}<>:"/\|?*`
+	if t.Kind == KindFolder { // a slash ends the name of a subfolder
+		forbidden = strings.ReplaceAll(forbidden, "/", "")
+	}
+	isBad := func(name string) bool { return name == "" || name[0] == '.' }
+	if !isLine(literal, MaxFieldValue/2) || strings.ContainsAny(literal, forbidden) || slices.ContainsFunc(strings.Split(literal, "/"), isBad) {
+		return Errorf(Invalid, "the file name is too long, starts with a dot or a slash, or contains one of %s", forbidden)
 	}
 	return err
 }

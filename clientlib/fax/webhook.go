@@ -34,6 +34,8 @@ type WebhookData struct {
 	Outgoing *Job `json:"outgoing,omitempty"`
 	// Received is the received fax at the time of the request, unless it has been deleted.
 	Received *ReceivedFax `json:"received,omitempty"`
+	// Filings holds the filings of Received, oldest first, if the reason is "filing".
+	Filings []Filing `json:"filings,omitempty"`
 	// Deleted replaces Outgoing once the fax has been deleted, for a webhook that subscribes to "changed".
 	Deleted *DeletedJob `json:"deleted,omitempty"`
 }
@@ -62,6 +64,7 @@ const (
 	ChangedJunk     ChangeReason = "junk"
 	ChangedTrash    ChangeReason = "trash"
 	ChangedReopened ChangeReason = "reopened"
+	ChangedFiling   ChangeReason = "filing" // a Filing was delivered, has failed or was cancelled
 	ChangedResend   ChangeReason = "resend" // Job.Resent
 	ChangedHold     ChangeReason = "hold"   // the job was held or resumed
 )

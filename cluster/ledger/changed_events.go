@@ -16,6 +16,7 @@ func (d *delta) applyWhole(c Command) (*fax.Job, error) {
 	if err != nil || len(d.storedFaxes) == 0 || d.cause.at == 0 {
 		return j, err
 	}
+	d.relabelStrays()
 	subscribes := func(r destinationRecord) bool { return !r.Callbacks && slices.Contains(r.Events, fax.EventChanged) }
 	if slices.ContainsFunc(all[destinationRecord](d, inDestinations), subscribes) {
 		before := d.before()
@@ -63,6 +64,8 @@ func (d *delta) announceChanges(before *delta, id string) {
 	announce(fax.ChangedLabels, f.DepBorn, !slices.Equal(f.Labels, old.Labels))
 	announce(fax.ChangedRotation, f.DepBorn, !slices.Equal(f.Rotation, old.Rotation))
 	announce(fax.ChangedText, f.DepBorn, f.Imported == "" && before.textPending(id) && !d.textPending(id))
+	hasEnded := func(r filingRecord) bool { return !r.pending() && r.State != orZero(old.filing(r.ID)).State }
+	announce(fax.ChangedFiling, f.DepBorn, slices.ContainsFunc(f.Filings, hasEnded) && d.usesRevision9())
 	for i, tray := range trays {
 		var moved []uint64
 		for _, o := range filter(f.recipients(), owner.isDepartment) {

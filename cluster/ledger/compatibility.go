@@ -145,7 +145,13 @@ func neededFor(c Command) int {
 	switch c := c.(type) {
 	case FinishUpgrade:
 		need(max(Revision8, c.Level), c.Level != 0)
+	case SettleDelivery:
+		need(Revision9, c.hasFilingDetails())
+	case NoteDelivery:
+		need(Revision9, c.hasFilingDetails())
 	case PutFilingDestination:
+		need(Revision9, c.Destination.ClientCertificate != "" || len(c.Destination.SealedKeyPair) > 0)
+		need(Revision9, c.Destination.OldSecret != "" || c.Destination.OldUntil != 0)
 		for _, f := range c.Destination.Fields {
 			need(Revision9, len(f.Labels) > 0 || f.Date != "" || f.FilledWith != "")
 		}

@@ -34,7 +34,15 @@ type Outcome struct {
 	Next   fax.Millis `msgpack:"x,omitempty"` // time of the next retry; 0 if the delivery has ended
 	Failed bool       `msgpack:"l,omitempty"`
 	Text   string     `msgpack:"s"`
+
+	// The remaining fields are set only for filings.
+
+	Refused bool   `msgpack:"rf,omitempty"` // Text is the receiver's refusal, which may name a patient
+	Unsure  bool   `msgpack:"un,omitempty"` // this or an earlier failed attempt may have arrived
+	Warning string `msgpack:"wa,omitempty"` // came with the receiver's confirmation
 }
+
+func (o Outcome) hasFilingDetails() bool { return o.Refused || o.Unsure || o.Warning != "" }
 
 // Target returns where the delivery goes. If it goes to a configured destination, such as a
 // webhook, the result holds the destination's address rather than its name.

@@ -69,16 +69,18 @@ func (c SettleDelivery) apply(d *delta) (*fax.Job, error) {
 	case s != nil && succeeded && d.isCancelledFiling(s.Delivery): // the cancellation came too late
 		d.takeDelivery(s)
 		s.Cancelled = false
+		c.Text = d.noteAttempt(s.Delivery, c.Outcome)
 		d.endDelivery(s.Delivery, c.Outcome)
 	case s == nil || s.Repeats != c.Repeats || s.Ended != 0:
 	case s.destination() != "":
 		d.noteEvent(s, c.Outcome)
 	case s.Node != c.Node && !succeeded: // the node that took over makes its own attempts
 	case c.Next != 0:
-		s.Tries, s.Next, s.Text = c.Tries, c.Next, clip(c.Text, fax.MaxReason)
+		s.Tries, s.Next, s.Text = c.Tries, c.Next, clip(d.noteAttempt(s.Delivery, c.Outcome), fax.MaxReason)
 		d.store(s.in, s.key, s.Delivery)
 	default:
 		d.takeDelivery(s)
+		c.Text = d.noteAttempt(s.Delivery, c.Outcome)
 		d.endDelivery(s.Delivery, c.Outcome)
 	}
 	return nil, nil
@@ -108,8 +110,13 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.To.Kind == fax.KindFiling && d.usesRevision8() || s.Target.Kind == fax.KindFiling && (s.Ended != 0 || !c.To.IsZero()) {
-		return nil, fax.Errorf(fax.Conflict, "a filing cannot be repeated or redirected here; open the fax and file it again")
+	if c.To.Kind == fax.KindFiling && d.usesRevision8() || s.Target.Kind == fax.KindFiling && !c.To.IsZero() {
+		return nil, errFileAgain()
+	}
+	if s.Target.Kind == fax.KindFiling && s.Ended != 0 {
+		if err := d.repeatFiling(s.Delivery, stamp{c.By, c.Node, c.At}); err != nil {
+			return nil, err
+		}
 	}
 	e, destination := s.Delivery, s.destination()
 	what, from := "repeat-delivery", d.targetOf(s)

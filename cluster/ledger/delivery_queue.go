@@ -17,13 +17,14 @@ import (
 //	destination name, 0                  events for a destination, which the leader delivers
 //	nodeLanes, node, 0, kind, 0, address, 0   all others; node is "" while none is responsible
 //
-// Ended deliveries move to inDelivered: to their destination's lane or givenUpLane, or to doneLane or failedLane.
+// Ended deliveries move to inDelivered: to their destination's lane or givenUpLane, or to doneLane, failedLane or returnedLane.
 // No destination's name starts with a control character, so the prefixes cannot collide.
 const (
 	nodeLanes        = "\x01"
 	doneLane         = "\x01done\x00"
 	failedLane       = "\x01failed\x00"
-	destinationLanes = "\x02" // sorts before every destination's lane and after all others
+	returnedLane     = "\x01returned\x00" // failed filings
+	destinationLanes = "\x02"             // sorts before every destination's lane and after all others
 )
 
 // Number of ended deliveries retained. Each destination retains failedKept events of its own.
@@ -214,11 +215,14 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 func (d *delta) retainDelivery(e fax.Delivery) {
 	failed := e.State() == fax.DeliveryFailed
 	if failed && e.Target.Kind == fax.KindFiling && e.Event.Kind != fax.EventTest {
-		e.Text = "the reason is shown with the fax" // it may name a patient, and an administrator need not see faxes
+		e.Text = reasonWithFax
 	}
-	if failed && e.Target.Kind != fax.KindFiling { // a failed filing is the task of a team
+	switch {
+	case failed && e.Target.Kind != fax.KindFiling:
 		d.retainIn(failedLane, failedKept, e)
-	} else {
+	case failed && e.Event.Kind != fax.EventTest && d.usesRevision9(): // it is the task of a team, so it raises no alarm
+		d.retainIn(returnedLane, failedKept, e)
+	default:
 		d.retainIn(doneLane, doneKept, e)
 	}
 }

@@ -175,6 +175,7 @@ type delta struct {
 	eventCounts map[string]uint64 // folded account -> number of tentative events
 	orderEnd    *jobRecord        // job that completed an order; the order's event is sent after the job's
 	storedFaxes []string          // IDs of the received faxes that the command has stored; see applyWhole
+	strayFaxes  []string          // those of them that have strayValues
 	cause       stamp             // see noteCause
 
 	// cached holds the results of load for some buckets. Only a query that modifies none of them may set it.
@@ -221,6 +222,9 @@ func (d *delta) mark(in bucket, key string) { d.put(in, key, []byte{}) }
 func (d *delta) store(in bucket, key string, record any) {
 	if in == inReceived {
 		d.storedFaxes = append(d.storedFaxes, key)
+		if f, ok := record.(interface{ strayValues() []fax.FieldValue }); ok && len(f.strayValues()) > 0 {
+			d.strayFaxes = append(d.strayFaxes, key)
+		}
 	}
 	value, err := marshal(record)
 	if err != nil {

@@ -12,13 +12,21 @@ type FilingDestination struct {
 	fax.FilingDestination `msgpack:",inline"`
 	Secret                string `msgpack:"sk,omitempty"` // signs the requests to a webhook
 	SealedHeader          []byte `msgpack:"sh,omitempty"` // see PutDestination
+
+	OldSecret     string     `msgpack:"os,omitempty"` // also signs the requests, until OldUntil
+	OldUntil      fax.Millis `msgpack:"ou,omitempty"`
+	SealedKeyPair []byte     `msgpack:"kp,omitempty"` // ClientCertificate with its private key
 }
+
+// KeyPairBinding returns the text that is authenticated with SealedKeyPair.
+func (t FilingDestination) KeyPairBinding() string { return "key-pair\x00" + t.ClientCertificate }
 
 type filingDestinationRecord struct {
 	FilingDestination `msgpack:",inline"`
 	Users             []owner `msgpack:"u,omitempty"` // the departments, so that a later namesake inherits nothing
 
 	Lookup *FilingLookup `msgpack:"lk,omitempty"`
+	Run    refusalRun    `msgpack:"rr,omitempty"`
 }
 
 // PutFilingDestination adds or replaces a destination. Pending filings go to its new address.
@@ -41,7 +49,7 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.Exists, "the destination %q already exists", old.Name)
 	case old != nil:
 		r.Name = old.Name // filings refer to this spelling
-		r.Lookup = old.Lookup
+		r.Lookup, r.Run = old.Lookup, old.Run
 	case d.size(inFilingDestinations, "") >= fax.MaxDestinations:
 		return nil, fax.Errorf(fax.Busy, "the limit of %d destinations is reached; remove some", fax.MaxDestinations)
 	case len(departments) == 0 && !r.Everybody:

@@ -3,7 +3,6 @@ package ledger
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -16,6 +15,11 @@ type filingRecord struct {
 	Filer      owner   `msgpack:"a"`
 	From       []owner `msgpack:"o"`           // the cabinets to which a failure returns
 	EndsTask   bool    `msgpack:"e,omitempty"` // the filer had a task, which may have to return to an asker
+
+	Doubt      bool       `msgpack:"db,omitempty"` // an unconfirmed attempt may have arrived
+	Refused    fax.Millis `msgpack:"rf,omitempty"` // when the receiver first refused the paper
+	Warning    string     `msgpack:"wa,omitempty"` // see Outcome
+	Repeatable bool       `msgpack:"rp,omitempty"` // it has failed while a task waited for nothing else
 }
 
 func (r filingRecord) pending() bool { return r.State == fax.DeliveryPending }
@@ -102,19 +106,7 @@ func (d *delta) pagesFiled(f *receivedRecord, match func(filedPages) bool) []int
 	return filter(f.pageNumbers(), func(page int) bool { return slices.ContainsFunc(batch.filedAmong(f.inBatch([]int{page})), match) })
 }
 
-// labelsWithoutFields returns the labels of f, except those that show values of its filings.
-func (f *receivedRecord) labelsWithoutFields() []string {
-	labels := f.Labels
-	for _, r := range f.Filings {
-		for _, v := range r.Fields {
-			labels = filter(labels, func(label string) bool { return !strings.HasPrefix(label, v.Name+"=") })
-		}
-	}
-	return labels
-}
-
-// updateFiled stores f after a change of its filing r. The batch learns whether r counts, and the labels show
-// the newest values that each destination has, as far as there is room.
+// updateFiled stores f after a change of its filing r. The batch learns whether r counts.
 func (d *delta) updateFiled(f *receivedRecord, r filingRecord, s stamp) {
 	filed := filedPages{Filing: r.ID, Destination: r.Destination, By: r.By, Pages: f.inBatch(f.pageNumbers())}
 	if r.Unsure {
@@ -127,25 +119,25 @@ func (d *delta) updateFiled(f *receivedRecord, r filingRecord, s stamp) {
 		}
 		d.store(inReceived, x.ID, *x)
 	}
-	labels, shown := f.labelsWithoutFields(), map[string]bool{}
-	for _, newest := range slices.Backward(filter(f.Filings, filingRecord.counts)) {
-		for _, v := range newest.Fields {
-			label := clip(v.Name+"="+v.Value, fax.MaxLabel)
-			if v.Value != "" && !shown[newest.Destination] && !slices.Contains(labels, label) && len(labels) < fax.MaxLabels {
-				labels = append(labels, label)
-			}
-		}
-		shown[newest.Destination] = true
-	}
-	_, _ = LabelFax{Fax: f.ID, Labels: labels, By: s.by, Node: s.node, At: s.at}.apply(d) // a filing does not depend on its labels
+	d.labelWithValues(f, s)
 }
 
-var awaitsText = fax.DeclareMessage("filing-awaits-text", "the text of the fax is being read")
+var (
+	awaitsText  = fax.DeclareMessage("filing-awaits-text", "the text of the fax is being read")
+	mayHaveCopy = fax.DeclareMessage("filing-may-have-copy", "the destination may have a copy")
+)
 
 // describeFiling returns r, with the reason for a delay.
 func (d *delta) describeFiling(r filingRecord) fax.Filing {
 	if r.pending() {
-		r.Reason = orZero(d.indexedDelivery(r.ID)).Result()
+		e := orZero(d.indexedDelivery(r.ID))
+		if e.Result() != reasonWithFax {
+			r.Reason = e.Result()
+		}
+		r.Unsure = r.Doubt || e.TakenFrom != "" && r.Reason != ""
+	}
+	if r.Unsure && r.Reason != "" && r.State != fax.DeliveryCancelled {
+		r.Reason += "; " + mayHaveCopy.With().String()
 	}
 	if r.pending() && r.Reason == "" && d.textPending(r.Fax) {
 		r.Reason = awaitsText.With().String()

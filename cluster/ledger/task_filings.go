@@ -80,12 +80,13 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 	v, wasPending := d.viewOfFiling(*r), r.pending()
 	entry := timelineEntry{Action: fax.ActionFilingFailed, By: s.by, At: s.at, Filing: r.ID}
 	expired := e.Ended.Time().Sub(e.Since().Time()) > fax.FilingMaxAge-24*time.Hour // a receiver may ask for a pause of a day
-	r.State, r.Reason, r.Unsure = e.State(), e.Text, e.Cancelled || e.Failed && expired
+	r.State, r.Reason, r.Unsure = e.State(), e.Text, e.Cancelled || e.Failed && (expired || d.mayHaveArrived(f, *r, e))
+	r.Repeatable = e.Failed && len(v.mine) > 0 && d.usesRevision9()
 	switch {
 	case e.Cancelled:
 		r.Reason = filingCancelled.With().String()
 	case !e.Failed:
-		r.Reason, entry.Action, entry.By = "", fax.ActionFiled, r.By
+		r.Reason, entry.Action, entry.By = r.Warning, fax.ActionFiled, r.By
 	}
 	unwanted := !wasPending && !e.Failed && f.markSurplus(r)
 	d.updateFiled(f, *r, s)
@@ -97,6 +98,13 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 		v.confirmFiling(*r, s)
 	}
 	d.log(refReceived+f.ID, entry)
+}
+
+// mayHaveArrived reports whether the destination may have the document of r without having confirmed it: from an
+// attempt of the delivery e, from a node that was lost, or from an earlier filing.
+func (d *delta) mayHaveArrived(f *receivedRecord, r filingRecord, e fax.Delivery) bool {
+	sameDocument := func(x filedPages) bool { return x.Unsure == r.Document }
+	return r.Doubt || d.usesRevision9() && (e.TakenFrom != "" || slices.ContainsFunc(d.batchOf(f).Filed, sameDocument))
 }
 
 // markSurplus notes that r has arrived despite its cancellation. It returns false if the same document was filed again,
@@ -161,6 +169,37 @@ func (v taskView) returnFiling(r filingRecord, s stamp) {
 	if r.By != s.by {
 		v.d.markUnread(v.f, []owner{r.Filer})
 	}
+}
+
+func errFileAgain() error {
+	return fax.Errorf(fax.Conflict, "a filing cannot be repeated or redirected here; open the fax and file it again")
+}
+
+// repeatFiling gives the task of a returned filing back to its destination. It fails if somebody has worked on
+// the fax since, because the values may have turned out to be wrong.
+func (d *delta) repeatFiling(e fax.Delivery, s stamp) error {
+	f := load[receivedRecord](d, inReceived, e.Event.Fax)
+	_, err := d.filingDestination(e.Target.Address)
+	if f == nil || err != nil || !orZero(f.filing(e.ID)).Repeatable || e.State() != fax.DeliveryFailed {
+		return errFileAgain()
+	}
+	v := d.viewOfFiling(*f.filing(e.ID))
+	r, entries := v.f.filing(e.ID), d.timelineOf(refReceived+f.ID).Entries
+	isOther := func(x filedPages) bool { return x.Destination == r.Destination && x.Filing != r.ID }
+	returned := filter(v.turns, func(t turnMark) bool { return t.Turn.Reason == fax.TurnReturned && t.Turn.At == e.Ended })
+	if len(returned) == 0 || entries[len(entries)-1].Filing != r.ID ||
+		slices.ContainsFunc(d.batchOf(f).filedAmong(f.inBatch(f.pageNumbers())), isOther) {
+		return fax.Errorf(fax.Conflict, "somebody has worked on this fax since it returned, so only its team can file it again")
+	}
+	for _, t := range returned {
+		v.turn(t.Owner).Filing = r.ID
+	}
+	r.State, r.Reason, r.Refused, r.Repeatable = fax.DeliveryPending, "", 0, false
+	r.Doubt, r.Unsure = r.Unsure, false
+	v.store()
+	d.updateFiled(v.f, *r, s)
+	d.log(refReceived+f.ID, timelineEntry{Action: fax.ActionFile, By: s.by, At: s.at, Filing: r.ID})
+	return nil
 }
 
 // mayCancel reports whether r is pending, and is a filing of the worker, its teams, or those whose deputy it is.

@@ -94,25 +94,35 @@ func annotate(schema object, t reflect.Type) object {
 	return schema
 }
 
-// describeWebhook returns the OpenAPI description of the requests that webhooks receive.
-func describeWebhook(s schemas) object {
+// describeWebhooks returns the OpenAPI description of the requests that webhooks and destinations receive.
+func describeWebhooks(s schemas) object {
 	header := func(name, text string) object {
 		return object{"name": name, "in": "header", "required": true, "description": text, "schema": object{"type": "string"}}
 	}
-	return object{"post": object{
-		"operationId": "receiveEvent",
-		"summary":     "An event about a fax or an alarm, signed according to Standard Webhooks 1.0.",
-		"security":    []object{},
-		"parameters": []object{
-			header("Webhook-Id", "identifies the event across retries"),
-			header("Webhook-Timestamp", "time of this attempt, in seconds since 1970 UTC"),
-			header("Webhook-Signature", "signatures, separated by spaces; one must be valid"),
-		},
-		"requestBody": object{"required": true, "content": s.content(fax.WebhookMessage{})},
-		"responses": object{
+	request := func(id, summary string, body any, responses object) object {
+		return object{"post": object{
+			"operationId": id,
+			"summary":     summary + ", signed according to Standard Webhooks 1.0.",
+			"security":    []object{},
+			"parameters": []object{
+				header("Webhook-Id", "identifies the event across retries"),
+				header("Webhook-Timestamp", "time of this attempt, in seconds since 1970 UTC"),
+				header("Webhook-Signature", "signatures, separated by spaces; one must be valid"),
+			},
+			"requestBody": object{"required": true, "content": s.content(body)},
+			"responses":   responses,
+		}}
+	}
+	return object{
+		"event": request("receiveEvent", "An event about a fax or an alarm", fax.WebhookMessage{}, object{
 			"2XX":     object{"description": "The event is delivered."},
 			"410":     object{"description": "The event is not retried."},
 			"default": object{"description": "The event is retried for three days. Retry-After is honoured."},
-		},
-	}}
+		}),
+		"filed": request("receivePaper", "A paper for a destination", fax.FiledMessage{}, object{
+			"2XX":     object{"description": "The paper is delivered."},
+			"4XX":     object{"description": "The paper is refused, and the body says why. 401, 403, 408, 425 and 429 are retried."},
+			"default": object{"description": "The paper is retried for three days."},
+		}),
+	}
 }

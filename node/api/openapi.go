@@ -28,7 +28,7 @@ func Document() []byte {
 		}
 		path[strings.ToLower(o.Method)] = o.describe(s)
 	}
-	webhooks := object{"event": describeWebhook(s)}
+	webhooks := describeWebhooks(s)
 	problem := object{"description": "The request failed. \"detail\" gives the cause and the remedy.", "content": object{"application/problem+json": object{"schema": s.of(reflect.TypeFor[Problem]())}}}
 	data, err := json.MarshalIndent(object{
 		"openapi":  "3.1.0",

@@ -77,16 +77,27 @@ func (r *Runner) conclude(ctx context.Context, k Kind, c choice, to receiver, st
 		after = to
 	}
 	var move ledger.MoveDeliveries
+	logged := any(fault)
+	refusal, refused := errors.AsType[paperRefusal](fault)
+	if refused {
+		logged = refusal.code
+	}
 	if fault == nil {
 		t.response = o.Text // prevents a repeat even if the marker could not be written
 		o.Tries = t.failed + 1
 	} else if o, t = k.failed(c, t, fault, time.Now()); o.Failed {
-		log.Error("delivery failed and will not be retried", "err", fault)
+		log.Error("delivery failed and will not be retried", "err", logged)
+	} else if refused {
+		log.Warn("delivery refused like the ones before; will retry", "err", logged)
 	} else {
-		log.Warn("delivery failed; will retry", "err", fault)
+		log.Warn("delivery failed; will retry", "err", logged)
 		if move = r.planMove(ctx, c, fault, time.Since(started)); slices.Contains(move.IDs, c.Event.ID) {
 			o.Tries-- // the next node continues this attempt
 		}
+	}
+	if k.annotate != nil {
+		t.unsure = fault != nil && (t.unsure || errors.As(fault, &serverError{}) || r.mayHaveMade(c.Delivery))
+		k.annotate(&o, c.Delivery, fault, t.unsure)
 	}
 	o.Node, o.At = r.cfg.Node, fax.At(time.Now())
 	t = r.record(ctx, c.Delivery, o, t)
@@ -125,6 +136,7 @@ func (r *Runner) newAttempt(ctx context.Context, d ledger.Delivery) Attempt {
 		Delivery: d,
 		Received: func() (fax.ReceivedFax, error) { return r.cfg.Faxes.Received(d.Fax()) },
 		Job:      r.jobOf(d),
+		Filings:  r.filingsOf(d),
 		Unseal:   r.cfg.Unseal,
 		Text:     r.textOf(ctx, d),
 		WritePDF: func(w io.Writer) error {
@@ -161,6 +173,13 @@ func (r *Runner) jobOf(d ledger.Delivery) func() (fax.Job, error) {
 		return nil
 	}
 	return func() (fax.Job, error) { return r.cfg.Job(d.Fax()) }
+}
+
+func (r *Runner) filingsOf(d ledger.Delivery) func() ([]fax.Filing, error) {
+	if r.cfg.Filings == nil {
+		return nil
+	}
+	return func() ([]fax.Filing, error) { return r.cfg.Filings(d.Fax()) }
 }
 
 // deliverOnce performs a delivery, unless a marker file shows that it already succeeded.

@@ -61,6 +61,8 @@ type Config struct {
 
 	Faxes Faxes
 	Job   func(id string) (fax.Job, error) // looks up an outgoing fax; if nil, webhooks do not describe faxes
+	// Filings lists the filings of a received fax, for webhooks. It may be nil.
+	Filings func(id string) ([]fax.Filing, error)
 	// Unseal decrypts the authorization header of a webhook. If it is nil, such a webhook gets no requests.
 	Unseal func(sealed []byte, binding string) (string, error)
 	// Text returns the text of a received fax for a folder, after a bounded wait. It may be nil.

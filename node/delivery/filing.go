@@ -4,38 +4,40 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
+	"crypto/tls"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
-	"strings"
+	"sync"
 	"time"
-	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/modem/pdf"
-	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
-const (
-	filingTextWait = 30 * time.Minute // after this, a paper goes without its text
-	maxFileName    = 250              // bytes; most file systems allow 255
-)
+const filingTextWait = 30 * time.Minute // after this, a paper goes without its text
+
+// SiteTime returns a time in the zone of a node's site.
+type SiteTime func(ctx context.Context, node string, at time.Time) time.Time
 
 // filer delivers papers to filing destinations.
 type filer struct {
-	ledger  *ledger.Ledger
-	node    string
-	folders *folderWriter
-	mail    Kind
+	ledger   *ledger.Ledger
+	node     string
+	folders  *folderWriter
+	mail     Kind
+	siteTime SiteTime
+	warnings *sync.Map // by delivery ID, from a confirmation until its outcome is recorded
 }
 
-// Filings returns the delivery method for fax.KindFiling at a node with the given folders and mail.
+// Filings is FilingsAcrossZones for sites that share this machine's time zone.
 func Filings(l *ledger.Ledger, node string, folders []Folder, mail Kind) Kind {
-	f := filer{l, node, newFolderWriter(folders, durable.Rename), mail}
+	return FilingsAcrossZones(l, node, folders, mail, func(_ context.Context, _ string, at time.Time) time.Time { return at.Local() })
+}
+
+// FilingsAcrossZones returns the delivery method for fax.KindFiling at a node with the given folders and mail.
+func FilingsAcrossZones(l *ledger.Ledger, node string, folders []Folder, mail Kind, siteTime SiteTime) Kind {
+	f := filer{l, node, newFolderWriter(folders, durable.Rename), mail, siteTime, new(sync.Map)}
 	return Kind{
 		Backoff:   []time.Duration{5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute},
 		MaxAge:    fax.FilingMaxAge,
@@ -43,6 +45,15 @@ func Filings(l *ledger.Ledger, node string, folders []Folder, mail Kind) Kind {
 		Serves:    f.serves,
 		NotBefore: f.textDeadline,
 		Deliver:   f.deliver,
+		annotate:  f.annotate,
+	}
+}
+
+func (f filer) annotate(o *ledger.Outcome, d ledger.Delivery, fault error, unsure bool) {
+	warning, _ := f.warnings.LoadAndDelete(d.Event.ID)
+	if f.ledger.Supports(ledger.Revision9) {
+		o.Refused, o.Unsure = errors.As(fault, &paperRefusal{}), unsure
+		o.Warning, _ = warning.(string)
 	}
 }
 
@@ -89,26 +100,76 @@ func (f filer) deliver(ctx context.Context, a Attempt) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	p.File = fileName(t.FilingDestination, p)
+	day := sync.OnceValue(func() time.Time {
+		received, _ := a.Received() // a test paper has no fax
+		return f.siteTime(ctx, cmp.Or(received.Node, f.node), p.Received)
+	})
+	subfolders, name := filePath(t.FilingDestination, p, day)
+	p.File = name
 	if t.Kind == fax.KindFolder {
-		return f.writeToFolder(ctx, a, t, p)
+		return f.writeToFolder(ctx, a, t, subfolders, p)
 	}
 	if len(p.File) > maxFileName { // the fields travel beside the name
 		p.File = p.Document + ".pdf"
 	}
+	a.Subject = paperName(t.FilingDestination, p, day, func(value string) string { return value })
+	response, err := f.send(ctx, a, t, p)
+	if refusal, ok := errors.AsType[paperRefusal](err); ok {
+		refusal.held, _ = f.ledger.HoldsRefusal(a.Event, time.Now()) // after an error, the paper returns to its team
+		return "", refusal
+	}
+	if errors.As(err, &uncertain{}) {
+		err = unconfirmed{err}
+	}
+	return response, err
+}
+
+// send sends p with its PDF to a destination other than a folder.
+func (f filer) send(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax.FiledPaper) (response string, err error) {
 	var document bytes.Buffer
 	if err := a.WritePDF(&document); err != nil {
 		return "", err
 	}
 	p.PDF = document.Bytes()
+	a.clientCertificates, err = clientCertificates(a, t)
+	if err != nil {
+		return "", Unavailable(excluded{err})
+	}
 	switch t.Kind {
 	case fax.KindMail:
 		a.Event.Target, a.Paper = placeOf(t), &p
-		return f.mail.Deliver(ctx, a)
+		response, err = f.mail.Deliver(ctx, a)
+		if errors.As(err, &permanent{}) {
+			err = paperRefusal{words: err.Error()}
+		}
+		return response, err
 	case fax.KindWebhook:
 		return postPaper(ctx, a, t, p)
 	}
-	return sendHL7(ctx, a, t.FilingDestination, p)
+	ack, err := sendHL7(ctx, a, t.FilingDestination, p)
+	switch {
+	case err != nil:
+		return "", err
+	case isTest(a.Delivery) && ack.Text != "":
+		return "HL7 " + ack.Code + ": " + printable(ack.Text), nil
+	case ack.Text != "": // it may name a patient, so only the fax gets it
+		f.warnings.Store(a.Event.ID, printable(ack.Text))
+	}
+	return "HL7 " + ack.Code, nil
+}
+
+func clientCertificates(a Attempt, t ledger.FilingDestination) ([]tls.Certificate, error) {
+	if t.ClientCertificate == "" {
+		return nil, nil
+	}
+	if a.Unseal != nil {
+		pem, errUnseal := a.Unseal(t.SealedKeyPair, t.KeyPairBinding())
+		pair, err := tls.X509KeyPair([]byte(pem), []byte(pem))
+		if errUnseal == nil && err == nil {
+			return []tls.Certificate{pair}, nil
+		}
+	}
+	return nil, errors.New("the key of the client certificate cannot be decrypted; enter it again")
 }
 
 // describe returns the paper of a delivery, without its file.
@@ -150,41 +211,4 @@ func paperOf(filing fax.Filing, f fax.ReceivedFax) fax.FiledPaper {
 		Filed:       filing.At.Time().UTC(),
 		By:          filing.By,
 	}
-}
-
-// describeTest returns the paper for a test event, whose text holds the values.
-func describeTest(a Attempt, t fax.FilingDestination) (fax.FiledPaper, error) {
-	e := a.Event.Event
-	filing := fax.Filing{ID: a.Event.ID, Document: e.Fax, Destination: t.Name, By: e.By, At: e.At}
-	err := json.Unmarshal([]byte(e.Text), &filing.Fields)
-	p := paperOf(filing, fax.ReceivedFax{ID: e.Fax, Title: "Test paper", At: e.At, Fax: fax.Document{Pages: 1}})
-	p.Test, p.Warning = true, ""
-	return p, err
-}
-
-func writeTestPaper(w io.Writer) error {
-	out := pdf.NewWriter(w, pdf.Info{Title: "Test paper", Notice: "This is a made-up paper from faxmesh. It tests a destination; delete it."})
-	return cmp.Or(out.WritePage(t4.NewBitmap(1728, 2200), t4.Fine), out.Close())
-}
-
-// fileName returns the name of the PDF. Characters that a file system would interpret are written as in a URL, so
-// that different values never give the same name.
-func fileName(t fax.FilingDestination, p fax.FiledPaper) string {
-	values := map[string]string{"id": p.Document, "date": p.Received.Format(time.DateOnly)}
-	for name, value := range p.Fields {
-		values[fax.Fold(name)] = value
-	}
-	return t.ExpandFileName(func(name string) string {
-		var text strings.Builder
-		for i, r := range values[name] {
-			if unicode.IsGraphic(r) && !strings.ContainsRune(`<>:"/\|?*%`, r) && (i > 0 || r != '.' && r != '-') {
-				text.WriteRune(r)
-				continue
-			}
-			for _, b := range []byte(string(r)) {
-				fmt.Fprintf(&text, "%%%02X", b)
-			}
-		}
-		return text.String()
-	}) + ".pdf"
 }

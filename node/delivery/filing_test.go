@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
@@ -48,12 +49,84 @@ func TestFileName(t *testing.T) {
 		{"{id}-{date}-{NAME}.pdf", "{id}", "d0c-2027-01-04-{id}.pdf"},
 		{"", `../a\b:%2F`, "%2E.%2Fa%5Cb%3A%252F_d0c.pdf"},
 		{"", "-a\u202e", "%2Da%E2%80%AE_d0c.pdf"},
+		{"{Name}/{day}", "1:26/cv", "1%3A26%2Fcv/2027-01-03_d0c.pdf"},
+		{"{Name}/{Name}.{Name}./x", "", "_/%2E%2E/x_d0c.pdf"},
+		{"{Name}/x", "..", "%2E%2E/x_d0c.pdf"},
 	} {
 		p := fax.FiledPaper{Document: "d0c", Fields: map[string]string{"Name": c.value}, Received: time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC)}
-		got := fileName(fax.FilingDestination{FileName: c.form, Fields: []fax.FilingField{{Name: "Name"}}}, p)
+		day := func() time.Time { return p.Received.In(time.FixedZone("", -10*60*60)) }
+		subfolders, name := filePath(fax.FilingDestination{FileName: c.form, Fields: []fax.FilingField{{Name: "Name"}}}, p, day)
+		got := strings.Join(append(subfolders, name), "/")
 		if got != c.want {
 			t.Errorf("%q with %q gives %q, want %q", c.form, c.value, got, c.want)
 		}
+	}
+}
+
+func TestSubfolderStaysInItsFolder(t *testing.T) {
+	dir, outside := t.TempDir(), t.TempDir()
+	if err := os.Symlink(outside, filepath.Join(dir, "Quinn")); err != nil {
+		t.Skip(err)
+	}
+	w := newFolderWriter(nil, os.Rename)
+	for folder, wantErr := range map[string]bool{"Quinn": true, "Quinn/2027": true, "Lowe/2027": false} {
+		files := folderFiles{id: fmt.Sprint(len(folder)), subfolders: strings.Split(folder, "/"), name: "a.pdf", document: writeTestPaper}
+		files.sidecar = func() any { return nil }
+		err := w.write(Folder{Dir: dir}, files)
+		escaped, _ := os.ReadDir(outside)
+		if (err != nil) != wantErr || len(escaped) > 0 || strings.Contains(fmt.Sprint(err), "Quinn") {
+			t.Errorf("%s: %v, and %v outside", folder, err, escaped)
+		}
+	}
+	if info, err := os.Stat(filepath.Join(dir, "Lowe/2027/a.pdf")); err != nil || info.Size() < 150<<10 || info.Size() > 400<<10 {
+		t.Errorf("the test paper is %+v, %v; want the size of a letter", info, err)
+	}
+}
+
+func TestClientCertificate(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewTLSServer(nil) // for its key pair
+	server.Close()
+	config := &tls.Config{Certificates: server.TLS.Certificates, ClientAuth: tls.RequireAnyClientCert}
+	listener, err := tls.Listen("tcp", "127.0.0.1:0", config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			if _, err := bufio.NewReader(conn).ReadString('\x1c'); err == nil {
+				fmt.Fprint(conn, "\x0bMSH|^~\\&|\rMSA|CA|1\r\x1c\r")
+			}
+			conn.Close()
+		}
+	}()
+	to, a := fax.FilingDestination{Address: listener.Addr().String(), TLS: true, CA: certificateOf(server)}, unmarked
+	_, err = sendHL7(t.Context(), a, to, fax.FiledPaper{ID: "1"})
+	if !strings.Contains(fmt.Sprint(err), "demands a client certificate") || errors.As(err, &uncertain{}) {
+		t.Errorf("without a certificate: %v; want the cause, and no doubt", err)
+	}
+	a.clientCertificates = server.TLS.Certificates
+	if ack, err := sendHL7(t.Context(), a, to, fax.FiledPaper{ID: "1"}); ack.Code != "CA" || err != nil {
+		t.Errorf("with a certificate: %+v, %v", ack, err)
+	}
+}
+
+func TestUnconfirmedAttemptsGrowApart(t *testing.T) {
+	k, now := Filings(nil, "", nil, Kind{}), time.Now()
+	c := choice{Delivery: ledger.Delivery{Event: fax.Delivery{Event: fax.Event{At: fax.At(now)}}}}
+	var state retryState
+	var pauses []time.Duration
+	for _, fault := range "uuduuuu" {
+		err := errors.New("down")
+		if fault == 'u' {
+			err = unconfirmed{err}
+		}
+		_, state = k.failed(c, state, err, now)
+		pauses = append(pauses, state.next.Sub(now))
+	}
+	if got, want := fmt.Sprint(pauses), "[30s 2m0s 30s 10m0s 30m0s 1h0m0s 1h0m0s]"; got != want {
+		t.Errorf("the pauses are %s, want %s", got, want)
 	}
 }
 
@@ -84,13 +157,31 @@ func TestPostPaper(t *testing.T) {
 		defer server.Close()
 		to := ledger.FilingDestination{FilingDestination: fax.FilingDestination{Address: server.URL, CA: certificateOf(server)}}
 		_, err := postPaper(t.Context(), unmarked, to, fax.FiledPaper{PDF: []byte("%PDF")})
-		var log strings.Builder
-		slog.New(slog.NewTextHandler(&log, nil)).Error("failed", "err", err)
 		got := fmt.Sprint(verdict(err), ": ", err)
-		if got != c.want || strings.Contains(log.String(), "Müller") {
-			t.Errorf("%d gives %q and the log entry %q; want %q, and no name in the log", c.status, got, &log, c.want)
+		if got != c.want {
+			t.Errorf("%d gives %q, want %q", c.status, got, c.want)
 		}
 	}
+}
+
+func TestLogOmitsTheReceiversWords(t *testing.T) {
+	var log strings.Builder
+	r := &Runner{cfg: Config{Log: slog.New(slog.NewTextHandler(&log, nil)), Cluster: noQuorum{}, Dir: t.TempDir()}}
+	for _, held := range []bool{false, true} {
+		k := Kind{Backoff: []time.Duration{time.Second}, Deliver: func(_ context.Context, a Attempt) (string, error) {
+			return "", cmp.Or(a.Begin(), error(paperRefusal{"HL7 AE", "No patient Müller", held}))
+		}}
+		r.attemptSeries(t.Context(), k, []choice{{Delivery: ledger.Delivery{Kind: fax.KindFiling}}}, receiver{})
+	}
+	if strings.Count(log.String(), "HL7 AE") != 2 || strings.Contains(log.String(), "Müller") {
+		t.Errorf("the log has:\n%s", &log)
+	}
+}
+
+type noQuorum struct{ Cluster }
+
+func (noQuorum) Propose(context.Context, ledger.Command) (ledger.Result, error) {
+	return ledger.Result{}, errors.New("no quorum")
 }
 
 // longPDF returns 200 pages, each about as large as a faxed letter.

@@ -3,13 +3,12 @@ package delivery
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -21,31 +20,56 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
-// paperTime returns the timeout for sending a message of the given size and getting its confirmation.
-func paperTime(size int) time.Duration {
+const (
+	verdictTime = 10 * time.Second // for an HL7 application's verdict after CA
+	alertTime   = time.Second      // for a TLS 1.3 server's rejection of the client, which follows the handshake
+)
+
+// paperTime returns the timeout for sending a message of the given size and getting its confirmation. An administrator
+// waits for a test; for other papers, giving up too early makes a second copy.
+func paperTime(a Attempt, size int) time.Duration {
 	const slowLink = 100 << 10 // bytes per second
-	return 30*time.Second + time.Duration(size/slowLink)*time.Second
+	transfer := time.Duration(size/slowLink) * time.Second
+	if isTest(a.Delivery) {
+		return 38*time.Second + transfer
+	}
+	return 2*time.Minute + transfer
 }
 
-// paperRefusal is a permanent error with the receiver's own words. They may name a patient, so the log omits them.
-type paperRefusal struct{ code, words string }
+// paperRefusal is an error with the receiver's own words. They may name a patient, so the log has only the code.
+type paperRefusal struct {
+	code, words string
+	held        bool // the receiver seems to refuse everything, so the error is not permanent
+}
 
 func (r paperRefusal) Error() string {
-	words := strings.FieldsFunc(strings.ToValidUTF8(r.words, "?"), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
-	return strings.TrimSpace(fmt.Sprintf("%.300s (%s)", strings.Join(words, " "), r.code))
+	if r.code == "" {
+		return printable(r.words)
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s (%s)", printable(r.words), r.code))
 }
 
-func (r paperRefusal) Unwrap() error        { return Permanent(errors.New(r.code)) }
-func (r paperRefusal) LogValue() slog.Value { return slog.StringValue(r.code) }
+func (r paperRefusal) Unwrap() error {
+	if r.held {
+		return nil
+	}
+	return Permanent(errors.New(r.code))
+}
+
+// printable returns the start of a receiver's text as one line.
+func printable(text string) string {
+	words := strings.FieldsFunc(strings.ToValidUTF8(text, "?"), func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+	return fmt.Sprintf("%.300s", strings.Join(words, " "))
+}
 
 // writeToFolder writes each document once. The response omits the file's name, which holds the fields.
-func (f filer) writeToFolder(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax.FiledPaper) (string, error) {
-	if len(p.File) > maxFileName {
+func (f filer) writeToFolder(ctx context.Context, a Attempt, t ledger.FilingDestination, subfolders []string, p fax.FiledPaper) (string, error) {
+	if len(p.File) > maxFileName || slices.ContainsFunc(subfolders, func(name string) bool { return len(name) > maxFileName }) {
 		return "", Permanent(errors.New("the values are too long for a file name; shorten them"))
 	}
 	folder := f.folders.folders[f.folders.index(placeOf(t))]
 	folder.Name, folder.NoSidecar = t.Name, !t.Sidecar // destinations that share a folder write at the same time
-	files := folderFiles{id: p.Document, name: p.File, document: a.WritePDF, sidecar: func() any { return p }}
+	files := folderFiles{id: p.Document, subfolders: subfolders, name: p.File, document: a.WritePDF, sidecar: func() any { return p }}
 	return "written to " + folder.Dir, f.folders.put(ctx, folder, files)
 }
 
@@ -59,7 +83,7 @@ var notAboutPaper = []int{
 }
 
 func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax.FiledPaper) (string, error) {
-	body, err := json.Marshal(map[string]any{"type": "filed", "timestamp": p.Filed, "data": p})
+	body, err := json.Marshal(fax.FiledMessage{Data: p, Timestamp: p.Filed, Type: "filed"})
 	if err == nil {
 		err = a.Begin()
 	}
@@ -67,13 +91,15 @@ func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax
 		return "", err
 	}
 	a.Destination, a.Secret, a.SealedHeader = t.Webhook(), t.Secret, t.SealedHeader
-	a.Destination.CA = t.CA
-	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(len(body)))
+	a.Destination.CA, a.OldSecret, a.OldUntil = t.CA, t.OldSecret, t.OldUntil
+	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(a, len(body)))
 	switch {
 	case status/100 == 4 && !slices.Contains(notAboutPaper, status):
-		return "", paperRefusal{httpout.StatusText(status), reasonIn(response)}
-	case err != nil && status == 0 && !errors.As(err, &excluded{}):
+		return "", paperRefusal{code: httpout.StatusText(status), words: reasonIn(response)}
+	case err != nil && status == 0 && !errors.As(err, &excluded{}), status == http.StatusGatewayTimeout:
 		return "", Uncertain(err)
+	case status/100 == 5 && status != http.StatusServiceUnavailable:
+		return "", serverError{err}
 	}
 	return httpout.StatusText(status), err
 }
@@ -95,39 +121,66 @@ func reasonIn(body []byte) string {
 }
 
 // sendHL7 uses a new connection for each paper, so that a late acknowledgement cannot be taken for the next one.
-func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.FiledPaper) (string, error) {
+func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.FiledPaper) (ack hl7.Acknowledgement, err error) {
 	message, err := hl7.Message(t, p)
 	if err != nil {
-		return "", Permanent(err)
+		return ack, Permanent(err)
 	}
-	conn, err := dialHL7(ctx, t)
+	conn, err := dialHL7(ctx, t, a.clientCertificates)
 	if err != nil {
-		return "", Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", err)})
+		return ack, Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", err)})
 	}
 	defer conn.Close()
-	ctx, cancel := context.WithTimeout(ctx, paperTime(len(message)))
+	ctx, cancel := context.WithTimeout(ctx, paperTime(a, len(message)))
 	defer cancel()
 	context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
 	if err := a.Begin(); err != nil {
-		return "", err
+		return ack, err
 	}
-	switch ack, err := hl7.Exchange(conn, message, p); {
+	ack, err = hl7.Exchange(conn, message, p, func() { time.AfterFunc(verdictTime, cancel) })
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		err = fmt.Errorf("no response within %v", paperTime(a, len(message)))
+	}
+	switch {
 	case err != nil:
-		return "", Unavailable(Uncertain(fmt.Errorf("the receiver has not confirmed the paper, but may have it: %w", err)))
-	case ack.Code != "AA":
-		return "", paperRefusal{"HL7 " + ack.Code, ack.Text}
+		return ack, Unavailable(Uncertain(fmt.Errorf("the receiver has not confirmed the paper: %w", err)))
+	case !ack.Accepted():
+		return ack, paperRefusal{code: "HL7 " + ack.Code, words: ack.Text}
 	}
-	return "HL7 AA", nil
+	return ack, nil
 }
 
-func dialHL7(ctx context.Context, t fax.FilingDestination) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: PostTime}, Config: &tls.Config{}}
+// dialHL7 connects to the receiver. After an error, it has certainly got no message.
+func dialHL7(ctx context.Context, t fax.FilingDestination, certificates []tls.Certificate) (net.Conn, error) {
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: PostTime}, Config: httpout.Trusting(t.CA)}
 	if !t.TLS {
 		return dialer.NetDialer.DialContext(ctx, "tcp", t.Address)
 	}
-	if t.CA != "" {
-		dialer.Config.RootCAs = x509.NewCertPool()
-		dialer.Config.RootCAs.AppendCertsFromPEM([]byte(t.CA))
+	asked := false
+	dialer.Config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		asked = true
+		if len(certificates) == 0 {
+			return &tls.Certificate{}, nil
+		}
+		return &certificates[0], nil
 	}
-	return dialer.DialContext(ctx, "tcp", t.Address)
+	conn, err := dialer.DialContext(ctx, "tcp", t.Address)
+	if err == nil && asked {
+		err = awaitRejection(conn)
+	}
+	if err != nil && asked {
+		return nil, fmt.Errorf("it demands a client certificate that it trusts: %w", err)
+	}
+	return conn, err
+}
+
+// awaitRejection closes conn and returns an error if the receiver ends it within alertTime.
+func awaitRejection(conn net.Conn) error {
+	_ = conn.SetReadDeadline(time.Now().Add(alertTime)) // fails only if Read does
+	_, err := conn.Read(make([]byte, 1))
+	if err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
+		return conn.SetReadDeadline(time.Time{})
+	}
+	conn.Close()
+	return err
 }

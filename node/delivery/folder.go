@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -137,10 +138,11 @@ func (w *folderWriter) deliver(ctx context.Context, a Attempt) (string, error) {
 
 // folderFiles is a document and its sidecar.
 type folderFiles struct {
-	id       string // files with the same id are written once
-	name     string // of the document
-	document func(io.Writer) error
-	sidecar  func() any // called before document, which a wait for the text makes searchable
+	id         string   // files with the same id are written once
+	name       string   // of the document
+	subfolders []string // in which they go, from the outermost
+	document   func(io.Writer) error
+	sidecar    func() any // called before document, which a wait for the text makes searchable
 }
 
 // put writes files in a goroutine of its own, because calls to a hung share cannot be
@@ -203,6 +205,10 @@ func (w *folderWriter) write(folder Folder, files folderFiles) error {
 	if err := os.Mkdir(staging, 0o770); err != nil && !errors.Is(err, fs.ErrExist) {
 		return Unavailable(fmt.Errorf("cannot write to the folder %s; check that it is mounted and writable: %w", folder.Dir, err))
 	}
+	dir, err := makeSubfolders(folder.Dir, files.subfolders)
+	if err != nil {
+		return fmt.Errorf("cannot use the subfolder in %s: %w", folder.Dir, err)
+	}
 	staged := filepath.Join(staging, files.id)
 	if _, err := os.Stat(staged); err != nil {
 		if err := w.stage(folder, files, staged); err != nil {
@@ -212,7 +218,7 @@ func (w *folderWriter) write(folder Folder, files folderFiles) error {
 	base := strings.TrimSuffix(files.name, filepath.Ext(files.name))
 	for _, file := range [][2]string{{stagedSidecar, base + ".json"}, {stagedDocument, files.name}} {
 		from := filepath.Join(staged, file[0])
-		if err := w.rename(from, filepath.Join(folder.Dir, file[1])); err != nil && !alreadyMoved(from) {
+		if err := w.rename(from, filepath.Join(dir, file[1])); err != nil && !alreadyMoved(from) {
 			if link, ok := errors.AsType[*os.LinkError](err); ok {
 				err = link.Err // the name may hold the number of a patient
 			}
@@ -220,6 +226,30 @@ func (w *folderWriter) write(folder Folder, files folderFiles) error {
 		}
 	}
 	return nil
+}
+
+// makeSubfolders creates the nested subfolders of dir, and returns the path of the innermost. It refuses a link
+// that leads out of dir. Its error omits the names, which may hold the number of a patient.
+func makeSubfolders(dir string, names []string) (path string, err error) {
+	if len(names) == 0 {
+		return dir, nil
+	}
+	root, err := os.OpenRoot(dir)
+	if err == nil {
+		defer root.Close()
+		err = root.MkdirAll(filepath.Join(names...), 0o770)
+	}
+	if err == nil {
+		_, err = root.Stat(filepath.Join(names...))
+	}
+	for _, name := range names {
+		err = cmp.Or(err, durable.SyncDir(dir))
+		dir = filepath.Join(dir, name)
+	}
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return dir, err
 }
 
 // alreadyMoved reports whether an earlier attempt moved the file at path out of its staging

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"io"
 	"time"
@@ -34,6 +35,9 @@ type Kind struct {
 	// Deliver makes one attempt and returns the receiver's response. An error is temporary and
 	// concerns only this delivery, unless it is wrapped by Permanent or Unavailable.
 	Deliver func(ctx context.Context, a Attempt) (response string, err error)
+
+	// annotate, if set, completes the outcome of an attempt. unsure is set if a failed one may have arrived.
+	annotate func(o *ledger.Outcome, d ledger.Delivery, fault error, unsure bool)
 }
 
 // Attempt is one attempt to make a delivery.
@@ -54,8 +58,13 @@ type Attempt struct {
 	WriteTIFF func(w io.Writer) error
 	// Text, if set, returns the text of the received fax. It may wait for the fax to be read.
 	Text func() fax.FaxText
-	// Paper is set for a mail that files the fax.
-	Paper *fax.FiledPaper
+	// Filings, if set, returns the filings of the received fax.
+	Filings func() ([]fax.Filing, error)
+	// Paper and Subject are set for a mail that files the fax.
+	Paper   *fax.FiledPaper
+	Subject string
+
+	clientCertificates []tls.Certificate
 }
 
 // Faxes gives access to received faxes.
@@ -108,6 +117,19 @@ func Uncertain(err error) error { return uncertain{err} }
 type uncertain struct{ error }
 
 func (u uncertain) Unwrap() error { return u.error }
+
+// unconfirmed is an Uncertain error of a receiver that may store each repeat as another copy.
+type unconfirmed struct{ error }
+
+func (u unconfirmed) Unwrap() error { return u.error }
+
+// unconfirmedBackoff lists the delays after such errors. The last one repeats.
+var unconfirmedBackoff = []time.Duration{30 * time.Second, 2 * time.Minute, 10 * time.Minute, 30 * time.Minute, time.Hour}
+
+// serverError is a response that a receiver may give after it has stored the delivery. Another node may try it.
+type serverError struct{ error }
+
+func (s serverError) Unwrap() error { return s.error }
 
 // serves reports whether this node can deliver to t. It is false for the zero Kind.
 func (k Kind) serves(t fax.Target) bool {

@@ -19,6 +19,9 @@ type retryState struct {
 	requeued fax.Millis // the delivery's Requeued time when this state was created
 	recorded bool       // the final outcome is in the ledger
 	alone    bool       // the receiver has responded to another event since this one failed, so the event itself may be at fault
+
+	unconfirmed int  // the number of such errors
+	unsure      bool // a failed attempt may have arrived
 }
 
 // receiver is the state of a target or destination, which gets one delivery at a time.
@@ -86,6 +89,10 @@ func (k Kind) failed(c choice, t retryState, fault error, now time.Time) (ledger
 	t.failed++
 	o := ledger.Outcome{Tries: t.failed, Text: fault.Error()}
 	pause, again := k.retryDelay(t.failed, now.Sub(c.Since()))
+	if errors.As(fault, &unconfirmed{}) {
+		pause = unconfirmedBackoff[min(t.unconfirmed, len(unconfirmedBackoff)-1)]
+		t.unconfirmed++
+	}
 	switch {
 	case c.test() || errors.As(fault, &permanent{}):
 		o.Failed = true

@@ -98,7 +98,9 @@ func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeo
 	if err := authorize(request, a); err != nil {
 		return 0, nil, unavailable{err}
 	}
-	answer, err := httpout.NewClient(u, a.Destination.CA).Do(request)
+	config := httpout.Trusting(a.Destination.CA)
+	config.Certificates = a.clientCertificates
+	answer, err := httpout.NewClient(u, config).Do(request)
 	if err != nil && !connected.Load() {
 		return 0, nil, unavailable{excluded{transportError(ctx, err, timeout)}}
 	} else if err != nil {

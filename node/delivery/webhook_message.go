@@ -20,6 +20,9 @@ func messageOf(a Attempt) (fax.WebhookMessage, error) {
 			data.Received, err = unlessDeleted(a.Received())
 		}
 	}
+	if data.Reason == fax.ChangedFiling && data.Received != nil && a.Filings != nil {
+		data.Filings, err = a.Filings()
+	}
 	data.Deleted = a.Deleted
 	data.Error = errorCode(e.Kind, data)
 	return fax.WebhookMessage{Type: e.Kind, Timestamp: e.At.Time().UTC(), Data: data}, err

@@ -86,6 +86,12 @@ func (w *team) answer(destination, verb string) error {
 		return admin.RepeatDelivery(w.t.Context(), last.ID, fax.Target{})
 	case "refuses":
 		outcome.Failed = true
+	case "silent":
+		outcome.Next, outcome.Unsure = now()+1000, true
+	case "taken-over":
+		w.must(ledger.PutNode{Node: fax.Node{Name: "south", Fingerprint: "f", Knows: ledger.Newest}})
+		w.must(ledger.MoveDeliveries{IDs: []string{last.ID}, From: "north", To: "south"})
+		return nil
 	case "confirms-first":
 		last = w.filings[0]
 	case "expires":
@@ -93,7 +99,15 @@ func (w *team) answer(destination, verb string) error {
 	case "down":
 		outcome.Next = now() + 1000
 	}
-	w.must(ledger.SettleDelivery{ID: last.ID, Outcome: outcome})
+	listed, err := w.ledger.FindDeliveries(fax.DeliveryFilter{Fax: last.Fax}, 10)
+	w.succeed(err)
+	settle := ledger.SettleDelivery{ID: last.ID, Outcome: outcome}
+	for _, d := range listed {
+		if d.ID == last.ID {
+			settle.Repeats, settle.Node = d.Repeats, d.Node
+		}
+	}
+	w.must(settle)
 	return nil
 }
 
@@ -112,7 +126,7 @@ func TestFilingStories(t *testing.T) {
 		{sent + ", records down, other done !conflict, other take !conflict, other junk !conflict, clerk undo !conflict", waiting},
 		{filed, ""},
 		{filed + ", other reopen", unclaimed},
-		{sent + ", records refuses, records repeated !conflict", unclaimed},
+		{sent + ", records refuses", unclaimed},
 		{sent + ", records refuses, other file records, records confirms", ""},
 		{sent + ", records refuses, other done, records cancelled", ""},
 		{sent + ", records cancelled", unclaimed},
@@ -171,6 +185,26 @@ func TestFilingStories(t *testing.T) {
 		{abandoned + ", reader file records", "(reader)"},
 		{abandoned + ", reader file records, records refuses", "reader"},
 		{abandoned + ", reader file records, records confirms", ""},
+
+		// An administrator repeats
+		{sent + ", records refuses, records repeated, other done !conflict", waiting},
+		{sent + ", records refuses, records repeated, records confirms, records repeated !conflict", ""},
+		{sent + ", records refuses, records repeated, records refuses, records repeated, records refuses", unclaimed},
+		{sent + " -1, records refuses, records repeated, records confirms, records part", ""},
+		{"open unsorted, reader file records, records refuses, records repeated, records confirms", ""},
+		{"clerk send doctor, doctor file records, records refuses, records repeated, records confirms", ""},
+		{sent + ", records cancelled, records repeated !conflict", unclaimed},
+		{sent + ", records refuses, other done, records repeated !conflict", ""},
+		{sent + ", records refuses, cli other done, records repeated !conflict", ""},
+		{sent + ", records refuses, cli other comment, records repeated !conflict", unclaimed},
+		{sent + ", other note+, records refuses, records repeated !conflict", unclaimed},
+		{sent + " 2, records refuses, other file billing 1, records repeated, records part", waiting},
+
+		// Doubt
+		{sent + ", records silent, records refuses, " + sent + " corrected !duplicate, " + filed, ""},
+		{sent + ", records taken-over, records refuses, " + sent + " corrected !duplicate", unclaimed},
+		{sent + ", records silent, records refuses, records repeated, records refuses, " + sent + " corrected !duplicate", unclaimed},
+		{sent + ", records silent, records refuses, " + sent + " corrected anyway, records confirms", unclaimed},
 
 		// Filing again
 		{sent + ", clerk cancel-filing, " + sent + ", records confirms-first, records confirms", ""},
@@ -316,6 +350,30 @@ func TestOlderClientKeepsNewerSettings(t *testing.T) {
 		got := fmt.Sprint(stored.Fields[1].Labels, stored.Fields[2].Date, lookups[0].Fill)
 		if want := "[2=Letter]YYYYMMDD[Patient=number]"; got != want {
 			t.Errorf("the destination has %s, want %s", got, want)
+		}
+	})
+}
+
+func TestEarlierValuesStaySearchableUntilTheirCopyIsRemoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFilingTeam(t)
+		for _, step := range []struct{ story, labels, reason string }{
+			{"clerk file records, records silent, records down", "[Patient=1234567]", "No patient Müller; the destination may have a copy"},
+			{"records refuses", "[Patient=1234567]", "No patient Müller; the destination may have a copy"},
+			{"clerk file records, records refuses", "[Patient=1234567]", "No patient Müller; the destination may have a copy"},
+			{"clerk file records corrected anyway, records confirms", "[Patient=7654321 Patient=1234567]", ""},
+			{"other done", "[Patient=7654321]", ""},
+			{"other undo", "[Patient=7654321 Patient=1234567]", ""},
+			{"cli other done", "[Patient=7654321]", ""},
+		} {
+			w.tell(step.story)
+			f, err := w.ledger.Received("batch")
+			w.succeed(err)
+			filings, err := w.ledger.Filings("batch")
+			w.succeed(err)
+			if reason := filings[len(filings)-1].Reason; fmt.Sprint(f.Labels) != step.labels || reason != step.reason {
+				t.Errorf("after %q the labels are %q, and the reason is %q", step.story, f.Labels, reason)
+			}
 		}
 	})
 }

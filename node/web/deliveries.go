@@ -32,6 +32,7 @@ type queueRow struct {
 	Open        bool   // pending or failed
 	Destination string // for a filing, the address of its destination's panel
 	Returned    bool   // a filing has ended without success
+	Repeatable  bool   // it was not cancelled, so it can be repeated unless its team has worked on it
 }
 
 // deliveryLabels holds the display names of delivery states and of the kinds of targets.
@@ -76,6 +77,7 @@ func (r *request) renderDeliveries(code int, f form) error {
 		if d.Target.Kind == fax.KindFiling {
 			row.Destination = destinationPath + url.PathEscape(d.Target.Address)
 			row.Open, row.Returned = row.Pending, d.Failed && d.Event.Kind != fax.EventTest
+			row.Repeatable = row.Returned && !d.Cancelled
 		}
 		if !p.More {
 			p.Rows = append(p.Rows, row)

@@ -86,12 +86,12 @@ func undelivered(f fax.Filing) bool {
 func (r *request) filingBadge(f fax.Filing) badge {
 	b := badge{Sign: "clock", Head: r.T("Being delivered to %s", f.Destination), More: r.Phrase(f.Reason)}
 	switch {
-	case f.Unsure:
+	case f.Unsure && undelivered(f):
 		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not confirmed by %s, which may have a copy", f.Destination)
 	case undelivered(f):
 		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not delivered to %s", f.Destination)
 	case f.State == fax.DeliveryDone:
-		b = badge{Colour: "good", Sign: "done", Head: r.T("Delivered to %s", f.Destination)}
+		b.Colour, b.Sign, b.Head = "good", "done", r.T("Delivered to %s", f.Destination)
 	case f.Reason != "":
 		b.Colour = "warn"
 	}
@@ -139,7 +139,7 @@ func (r *request) filingDetail(e fax.TimelineEntry) string {
 		case len(e.Parts) > 0:
 			details = append(details, r.filingBadge(f).Head)
 			slices.Sort(details)
-		case e.Action == fax.ActionFilingFailed:
+		case e.Action == fax.ActionFilingFailed && f.State != fax.DeliveryDone, e.Action == fax.ActionFiled:
 			details = append(details, r.Phrase(f.Reason))
 		case e.Action == fax.ActionFile:
 			details = append(details, r.valuesText(f.Destination, f.Fields))

@@ -57,7 +57,7 @@ func (d destinationEditor) sections(r *panelRequest) ([]section, error) {
 	if d.Kind == fax.KindWebhook {
 		sections = append(sections, section{
 			Title: msg("Signing secret"),
-			Hint:  msg("A new secret replaces the old one at once."),
+			Hint:  msg("For 24 hours, requests are signed with the old secret too."),
 			Form:  &panelForm{Action: "secret", Button: msg("Replace the secret")},
 		})
 	}
@@ -97,7 +97,7 @@ func (d destinationEditor) fieldSection(r *panelRequest) section {
 		{Name: "optional", Label: msg("May be left empty"), Type: "checkbox"},
 	}}
 	if d.Kind == fax.KindHL7 {
-		hint := msg("PID-3 is the patient number, and TXA-2 the kind of paper.")
+		hint := msg("PID-3 is the patient number, PID-5 the surname, and TXA-2 the kind of paper. HL7 requires the first two.")
 		s.Form.Inputs = append(s.Form.Inputs, input{Name: "hl7", Label: msg("HL7 position"), Hint: hint, Required: true})
 	}
 	return s
@@ -149,7 +149,7 @@ func (d destinationEditor) removeField(r *panelRequest) error {
 }
 
 func (d destinationEditor) settingSection(inputs []input) section {
-	hint := msg("May contain {date}, {id} and the names of fields in braces. The default has all fields.")
+	hint := msg("May contain {day}, {id} and the names of fields in braces. In a folder, a slash makes a subfolder. The default has all fields.")
 	inputs = append(inputs, input{Name: "file-name", Label: msg("File name"), Hint: hint})
 	authority := input{Name: "authority", Label: msg("Certificate of a private CA (PEM, optional)"), Type: "textarea"}
 	switch d.Kind {
@@ -160,7 +160,14 @@ func (d destinationEditor) settingSection(inputs []input) section {
 		inputs = append(inputs, authority, input{Name: "header", Label: msg("Authorization header (optional)"), Hint: hint})
 	case fax.KindHL7:
 		inputs = append(inputs, input{Name: "tls", Label: msg("Connect with TLS"), Type: "checkbox"}, authority,
-			input{Name: "constants", Label: msg("Fixed values"), Type: "textarea", Hint: msg("One per line, such as MSH-5=ARCHIVE.")})
+			input{Name: "constants", Label: msg("Fixed values"), Type: "textarea", Hint: msg("One per line, such as MSH-5=ARCHIVE, or MSH-18=8859/1 for the character set.")})
+	}
+	if d.Kind == fax.KindWebhook || d.Kind == fax.KindHL7 {
+		hint = msg("It is stored encrypted and never shown again.")
+		inputs = append(inputs, input{Name: "key-pair", Label: msg("Client certificate and its key (PEM, optional)"), Type: "textarea", Hint: hint})
+	}
+	if d.ClientCertificate != "" {
+		inputs = append(inputs, input{Name: "no-key-pair", Label: msg("Remove the stored client certificate"), Type: "checkbox"})
 	}
 	if d.HeaderName != "" {
 		inputs = append(inputs, input{Name: "no-header", Label: msg("Remove the stored header"), Type: "checkbox"})
@@ -182,6 +189,9 @@ func (d destinationEditor) settingSection(inputs []input) section {
 func (d destinationEditor) saveSettings(r *panelRequest) error {
 	c := r.postedDestination(d.FilingDestination)
 	c.Replace = true
+	if r.field("key-pair") != "" || r.field("no-key-pair") != "" {
+		c.ClientKeyPair = new(r.field("key-pair"))
+	}
 	return r.putDestination(c)
 }
 

@@ -1,8 +1,11 @@
 package web
 
 import (
+	"crypto/x509"
+	"encoding/pem"
 	"html"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"strings"
@@ -61,6 +64,23 @@ func TestDestinationForms(t *testing.T) {
 	equal(t, stored().HeaderName, "")
 	b.submit("/admin/destinations/remove", "name=R%26D+files")
 	equal(t, b.get(path).Code, http.StatusNotFound)
+}
+
+func TestClientCertificateForm(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.Administrator)
+	b.post("/admin/destinations/add", fields("name=archive&kind=hl7&address=127.0.0.1:2575&everybody=on"))
+	server := httptest.NewTLSServer(nil) // for its key pair
+	server.Close()
+	certificate := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	key := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey))(t)})
+	const path, settings = "/admin/destination/archive", "address=127.0.0.1:2575&everybody=on&tls=on"
+	equal(t, b.post(path+"/settings", fields(settings+"&key-pair="+url.QueryEscape(certificate))).Code, http.StatusUnprocessableEntity)
+	for _, step := range [][2]string{{"&key-pair=" + url.QueryEscape(string(key)+certificate), certificate}, {"", certificate}, {"&no-key-pair=on", ""}} {
+		b.submit(path+"/settings", settings+step[0])
+		equal(t, must(c.admin.FilingDestinations(t.Context()))(t)[0].ClientCertificate, step[1])
+		equal(t, strings.Contains(b.get(path).Body.String(), "PRIVATE KEY"), false)
+	}
 }
 
 func TestDeliveriesOfferOnlyWhatAFilingAllows(t *testing.T) {

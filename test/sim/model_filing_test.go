@@ -3,6 +3,7 @@ package sim
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -27,10 +28,16 @@ type paperArchive struct {
 	room    int                 // the number of papers that it confirms before it goes down
 	arrived map[string][]string // the IDs of all requests, by patient
 	stored  map[string]bool     // by patient
+
+	refusing bool                      // it answers every request as if the paper were bad
+	lossy    int                       // the number of papers whose acknowledgement it loses; it then refuses their repeats
+	copies   map[string]fax.FiledPaper // by document
+	lost     map[string]bool           // by document
 }
 
 func newPaperArchive(t *testing.T) *paperArchive {
 	r := &paperArchive{arrived: map[string][]string{}, stored: map[string]bool{}}
+	r.copies, r.lost = map[string]fax.FiledPaper{}, map[string]bool{}
 	server := httptest.NewServer(r)
 	t.Cleanup(server.Close)
 	r.url = server.URL
@@ -47,11 +54,43 @@ func (r *paperArchive) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	switch {
 	case r.room == 0:
 		w.WriteHeader(http.StatusServiceUnavailable)
-	case err != nil || patient == "unknown":
+	case r.refusing:
+		http.Error(w, "Database unavailable for "+patient, http.StatusUnprocessableEntity)
+	case err != nil || strings.HasPrefix(patient, "unknown") || r.lost[message.Data.Document]:
 		w.WriteHeader(http.StatusUnprocessableEntity)
 	default:
 		r.room--
-		r.stored[patient] = true
+		r.stored[patient], r.copies[message.Data.Document] = true, message.Data
+		if r.lossy > 0 {
+			r.lossy--
+			r.lost[message.Data.Document] = true
+			panic(http.ErrAbortHandler)
+		}
+	}
+}
+
+func (r *paperArchive) set(change func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change()
+}
+
+// checkCopies requires that each copy in the archive has the patient for whom its fax was filed last, or that a
+// task of the ward names it.
+func (c *team) checkCopies(r *paperArchive) {
+	var copies []fax.FiledPaper
+	r.set(func() { copies = slices.Collect(maps.Values(r.copies)) })
+	listed := c.listed(0)
+	for _, p := range copies {
+		filings, err := c.visit(0, admin.name).Filings(c.within(), p.Fax)
+		c.must("list the filings", err)
+		values := []fax.FieldValue{{Name: "Patient", Value: p.Fields["Patient"]}}
+		last, isOpen := filings[len(filings)-1], strings.Join(listed[p.Fax], " ") == wardHas
+		right := slices.Equal(last.Fields, values) && (last.State == fax.DeliveryDone || last.Unsure)
+		named := slices.ContainsFunc(filings, func(f fax.Filing) bool { return f.Surplus && slices.Equal(f.SurplusFields, values) })
+		if !right && !(named && isOpen) {
+			c.fault(filedOnce, "the copy for %v is neither right nor named in an open task: %+v", values, filings)
+		}
 	}
 }
 
@@ -156,6 +195,7 @@ func TestModelFilingOutages(t *testing.T) {
 		if missing := records.missing(filings); len(missing) > 0 {
 			c.fault(filedOnce, "%d papers are missing or have arrived under several IDs, such as %+v", len(missing), missing[0])
 		}
+		c.checkCopies(records)
 	})
 }
 
@@ -191,6 +231,7 @@ func TestModelFilingAtCutOffSite(t *testing.T) {
 		if !records.has(plain) || !records.has(noted) {
 			c.fault(filedOnce, "a paper is missing, or has arrived under several IDs")
 		}
+		c.checkCopies(records)
 	})
 }
 

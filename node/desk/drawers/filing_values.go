@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/hl7"
 	"github.com/faxmesh/faxmesh/node/internal/lookup"
 )
 
@@ -54,12 +55,15 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 
 // valuesFor returns the values of papers for one destination. Its lookup, if any, confirms and completes them.
 func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers []fax.Paper) (values [][]fax.FieldValue, refused fax.FieldErrors, err error) {
+	refuse := func(paper int, errs fax.FieldErrors) {
+		for _, e := range errs {
+			refused = append(refused, fax.FieldError{Paper: paper, Field: e.Field, Err: e.Err})
+		}
+	}
 	for i := range papers {
 		var errs fax.FieldErrors
 		papers[i].Fields, errs = t.Texts(papers[i].Fields)
-		for _, e := range errs {
-			refused = append(refused, fax.FieldError{Paper: i, Field: e.Field, Err: e.Err})
-		}
+		refuse(i, errs)
 	}
 	if _, ok := t.NumberField(); ok {
 		source, err := d.cfg.Lookups.Open(t)
@@ -72,6 +76,10 @@ func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers 
 		}
 		refused = append(refused, unconfirmed...)
 	}
+	settings, err := d.Ledger.FilingDestination(t.Name)
+	if err != nil {
+		return nil, nil, err
+	}
 	values = make([][]fax.FieldValue, len(papers))
 	for i, p := range papers {
 		for _, f := range t.Fields {
@@ -80,6 +88,10 @@ func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers 
 				refused = append(refused, fax.FieldError{Paper: i, Field: f.Name, Err: err})
 			}
 			values[i] = append(values[i], fax.FieldValue{Name: f.Name, Value: value})
+			p.Fields[f.Name] = value
+		}
+		if settings.Kind == fax.KindHL7 {
+			refuse(i, hl7.CheckValues(settings.FilingDestination, p.Fields))
 		}
 	}
 	return values, refused, nil

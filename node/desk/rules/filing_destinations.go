@@ -31,16 +31,22 @@ func (r Rules) FilingDestinations(context.Context) ([]fax.FilingDestination, err
 func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error) {
 	t := ledger.FilingDestination{FilingDestination: composedDestination(c.FilingDestination)}
 	err = r.AdministerIf(ctx, func(a fax.Account) (err error) {
+		old, err := r.Ledger.FilingDestination(t.Name)
+		if err != nil && fax.KindOf(err) != fax.NotFound {
+			return err
+		}
 		if c.FromOlderClient {
-			old, _ := r.Ledger.FilingDestination(t.Name) // a new destination has nothing to keep
 			keepNewerSettings(&t.FilingDestination, old.FilingDestination)
 		}
 		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.CA))
 		if err == nil {
-			err = r.checkFilingAddress(ctx, t.FilingDestination)
+			err = cmp.Or(r.checkFilingAddress(ctx, t.FilingDestination, old.FilingDestination), r.addKeyPair(&t, old, c.ClientKeyPair))
 		}
 		if err == nil && t.Kind == fax.KindWebhook {
-			secret, err = r.addCredentials(&t, c)
+			secret, err = r.addCredentials(&t, old, c)
+		}
+		if err == nil && needsRevision9(t.FilingDestination) {
+			err = r.Ledger.Require(ledger.Revision9, fax.Unavailable)
 		}
 		return err
 	}, func(by string, at fax.Millis) ledger.Command {
@@ -62,6 +68,7 @@ func composedDestination(t fax.FilingDestination) fax.FilingDestination {
 		return all
 	}
 	t.Name, t.Address, t.FileName, t.HeaderName = clean(t.Name), clean(t.Address), clean(t.FileName), ""
+	t.ClientCertificate = ""
 	t.Departments, t.Fields = cleanAll(t.Departments), slices.Clone(t.Fields)
 	for i := range t.Fields {
 		f := &t.Fields[i]
@@ -89,15 +96,25 @@ func keepNewerSettings(t *fax.FilingDestination, old fax.FilingDestination) {
 	}
 }
 
+// needsRevision9 reports whether t has a value in a released setting that a node of release 0.8 would misread.
+func needsRevision9(t fax.FilingDestination) bool {
+	usesDay := false
+	name := t.ExpandFileName(func(name string) string {
+		usesDay = usesDay || name == "day" && !slices.ContainsFunc(t.Fields, func(f fax.FilingField) bool { return fax.Fold(f.Name) == name })
+		return ""
+	})
+	return usesDay || strings.Contains(name, "/") || t.Kind == fax.KindHL7 && hl7.IsExtended(t)
+}
+
 // checkFilingAddress validates what depends on the kind of t, except the URL of a webhook.
-func (r Rules) checkFilingAddress(ctx context.Context, t fax.FilingDestination) error {
+func (r Rules) checkFilingAddress(ctx context.Context, t, old fax.FilingDestination) error {
 	switch t.Kind {
 	case fax.KindFolder:
 		return r.checkRuleTargets(ctx, fax.RoutingRule{Folders: []string{t.Address}})
 	case fax.KindMail:
 		return r.checkRuleTargets(ctx, fax.RoutingRule{Mail: []string{t.Address}})
 	case fax.KindHL7:
-		return hl7.Check(t)
+		return hl7.Check(t, old)
 	case fax.KindWebhook:
 		return nil
 	}
@@ -105,17 +122,16 @@ func (r Rules) checkFilingAddress(ctx context.Context, t fax.FilingDestination) 
 }
 
 // addCredentials validates the URL of t, and sets its secret and header. It returns the secret if that is new.
-func (r Rules) addCredentials(t *ledger.FilingDestination, c fax.FilingDestinationChange) (secret string, err error) {
+func (r Rules) addCredentials(t *ledger.FilingDestination, old ledger.FilingDestination, c fax.FilingDestinationChange) (secret string, err error) {
 	if r.cfg.Prepare == nil {
 		return "", fax.Errorf(fax.Unavailable, "this node is not configured to deliver events to external destinations such as webhooks")
 	}
-	old, err := r.Ledger.FilingDestination(t.Name)
-	if err != nil && fax.KindOf(err) != fax.NotFound {
-		return "", err
-	}
 	secret, err = r.cfg.Prepare(t.Kind, t.Address)
-	if old.Secret != "" && !c.NewSecret {
-		secret = ""
+	switch {
+	case old.Secret != "" && !c.NewSecret:
+		secret, t.OldSecret, t.OldUntil = "", old.OldSecret, old.OldUntil
+	case old.Secret != "" && r.Ledger.Supports(ledger.Revision9):
+		t.OldSecret, t.OldUntil = old.Secret, fax.At(time.Now().Add(secretOverlap))
 	}
 	t.Secret, t.HeaderName, t.SealedHeader = cmp.Or(secret, old.Secret), old.HeaderName, old.SealedHeader
 	switch hook := t.Webhook(); {

@@ -8,11 +8,25 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // maxDeliveryFaults limits the alarms about deliveries, so that an outage of the mail server
 // leaves room for other alarms.
 const maxDeliveryFaults = 20
+
+// RefusalFaults returns a fault for each destination that refuses one paper after the other.
+func RefusalFaults(refusing []ledger.RefusingDestination) (faults []Condition) {
+	for _, d := range refusing {
+		text := fmt.Sprintf("the destination %s has refused several papers in a row", d.Name)
+		if d.Reason != "" {
+			text += fmt.Sprintf(": %.300s", d.Reason)
+		}
+		target := fax.Target{Kind: fax.KindFiling, Address: d.Name}
+		faults = append(faults, Condition{fax.AlarmDelivery, target.String(), text + "; see faxmesh admin delivery list"})
+	}
+	return faults
+}
 
 // DeliveryFaults returns a fault for each delivery target that has a failed delivery, or one that
 // has been pending for at least limit (0 disables this second check). The fault's text names the

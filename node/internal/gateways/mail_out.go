@@ -113,7 +113,7 @@ func (s *Mailer) mailKind(relay *mailout.Relay) delivery.Kind {
 // composeMail returns the content of the mail for a delivery.
 func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Location) (m mailout.Message, err error) {
 	if a.Paper != nil {
-		return mailout.Filed(*a.Paper, zone), nil
+		return mailout.Filed(*a.Paper, a.Subject, zone), nil
 	}
 	e, link := a.Event.Event, ""
 	if err := s.checkEnabled(e, a.Target().Address); err != nil {

@@ -5,93 +5,31 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
-	"net"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// position is a component of a field. Both are counted from 1.
-type position struct {
-	segment          string
-	field, component int
-}
-
-var positionForm = regexp.MustCompile(`^(MSH|PID|PV1|TXA|OBX)[-.]([1-9]|[1-4][0-9])(?:\.([1-9]|1[0-9]))?$`)
-
-// parsePosition parses text such as PID-5.2. It refuses the fields that identify the message or hold the document.
-func parsePosition(text string) (p position, err error) {
-	m := positionForm.FindStringSubmatch(strings.ToUpper(strings.TrimSpace(text)))
-	if m == nil {
-		return p, fax.Errorf(fax.Invalid, "%.40q is no position in MSH, PID, PV1, TXA or OBX; expected one like PID-3 or PID-5.2", text)
-	}
-	p.segment = m[1]
-	p.field, _ = strconv.Atoi(m[2])
-	p.component, _ = strconv.Atoi(cmp.Or(m[3], "1"))
-	reserved := map[string][]int{"MSH": {1, 2, 7, 9, 10, 15, 16, 18}, "OBX": {2, 5}}
-	if slices.Contains(reserved[p.segment], p.field) || p == (position{"TXA", 12, 1}) {
-		return p, fax.Errorf(fax.Invalid, "the position %s is reserved, or is used twice", text)
-	}
-	return p, nil
-}
-
-// mapping returns the constants of t and the values of its fields, by position.
-func mapping(t fax.FilingDestination, values map[string]string) (map[position]string, error) {
-	pairs := slices.Clone(t.Constants)
-	for _, f := range t.Fields {
-		if f.HL7 == "" || strings.Contains(f.HL7, "=") {
-			return nil, fax.Errorf(fax.Invalid, "%s: give the position in the HL7 message, such as PID-3", f.Name)
-		}
-		pairs = append(pairs, f.HL7+"="+values[f.Name])
-	}
-	mapped := map[position]string{}
-	for _, pair := range pairs {
-		text, value, ok := strings.Cut(pair, "=")
-		p, err := parsePosition(text)
-		_, twice := mapped[p]
-		switch {
-		case !ok:
-			return nil, fax.Errorf(fax.Invalid, "write the constant %.40q as POSITION=VALUE, such as MSH-5=ARCHIVE", pair)
-		case err != nil:
-			return nil, err
-		case twice:
-			return nil, fax.Errorf(fax.Invalid, "the position %s is reserved, or is used twice", text)
-		}
-		mapped[p] = strings.TrimSpace(value)
-	}
-	return mapped, nil
-}
-
-// Check validates the address and the positions of an HL7 destination.
-func Check(t fax.FilingDestination) error {
-	host, port, _ := net.SplitHostPort(t.Address)
-	number, err := strconv.ParseUint(port, 10, 16)
-	if host == "" || number == 0 || err != nil {
-		return fax.Errorf(fax.Invalid, "give the HL7 receiver as host and port, such as archive.example.org:2575")
-	}
-	if t.CA != "" && !t.TLS {
-		return fax.Errorf(fax.Invalid, "a certificate authority needs TLS; turn that on")
-	}
-	_, err = mapping(t, nil)
-	return err
-}
-
 // controlID returns MSH-10 for a paper: the end of its ID, because the field has at most 20 characters.
 func controlID(p fax.FiledPaper) string { return p.ID[max(len(p.ID)-20, 0):] }
 
 // Message returns the message that brings p, with its PDF, to t. It is the same for all attempts.
 func Message(t fax.FilingDestination, p fax.FiledPaper) ([]byte, error) {
-	mapped, err := mapping(t, p.Fields)
+	m, err := mappingOf(t, p.Fields)
 	if err != nil {
 		return nil, err
 	}
+	if refused := CheckValues(t, p.Fields); len(refused) > 0 {
+		return nil, refused
+	}
+	if _, lacking := m.encode(p.Title); lacking != 0 {
+		p.Title = ""
+	}
 	stamp := func(at time.Time) string { return at.UTC().Format("20060102150405-0700") }
 	segments := []segment{
-		{0: "MSH", 2: `^~\&`, 3: "FAXMESH", 7: stamp(p.Filed), 9: "MDM^T02^MDM_T02", 10: controlID(p), 11: "P", 12: "2.5.1", 18: "UNICODE UTF-8"},
+		{0: "MSH", 2: `^~\&`, 3: "FAXMESH", 7: stamp(p.Filed), 9: m.messageType, 10: controlID(p), 11: "P", 12: "2.5.1", 18: m.charset},
 		{0: "EVN", 1: "T02", 2: stamp(p.Filed)},
 		{0: "PID", 1: "1"},
 		{0: "PV1", 1: "1", 2: "U"}, // the patient class is unknown
@@ -119,7 +57,7 @@ func Message(t fax.FilingDestination, p fax.FiledPaper) ([]byte, error) {
 	}
 	var message []byte
 	for _, s := range segments {
-		for at, value := range mapped {
+		for at, value := range m.values {
 			if at.segment == s[0] && value != "" {
 				s = s.with(at, escape(value))
 			}
@@ -129,17 +67,20 @@ func Message(t fax.FilingDestination, p fax.FiledPaper) ([]byte, error) {
 		}
 		message = append(append(message, strings.Join(s, "|")...), '\r')
 	}
-	return message, nil
+	encoded, _ := m.encode(string(message))
+	return encoded, nil
 }
 
 // segment holds the name of a segment, and then its encoded fields.
 type segment []string
 
 func (s segment) with(at position, encoded string) segment {
-	s = append(s, make([]string, max(at.field+1-len(s), 0))...)
-	components := strings.Split(s[at.field], "^")
-	components = append(components, make([]string, max(at.component-len(components), 0))...)
-	components[at.component-1] = encoded
+	extend := func(parts []string, n int) []string { return append(parts, make([]string, max(n-len(parts), 0))...) }
+	s = extend(s, at.field+1)
+	components := extend(strings.Split(s[at.field], "^"), at.component)
+	subcomponents := extend(strings.Split(components[at.component-1], "&"), at.subcomponent)
+	subcomponents[at.subcomponent-1] = encoded
+	components[at.component-1] = strings.Join(subcomponents, "&")
 	s[at.field] = strings.Join(components, "^")
 	return s
 }

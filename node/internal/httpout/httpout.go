@@ -38,20 +38,27 @@ func ParseURL(address string) (*url.URL, error) {
 	return nil, fax.Errorf(fax.Invalid, "http:// is allowed only for the same machine, as in http://127.0.0.1:8000/; use https://")
 }
 
+// Trusting returns a TLS configuration in which the PEM certificates in ca, if any, replace the system's CAs.
+func Trusting(ca string) *tls.Config {
+	config := &tls.Config{}
+	if ca != "" {
+		config.RootCAs = x509.NewCertPool()
+		config.RootCAs.AppendCertsFromPEM([]byte(ca)) // an empty pool trusts nobody
+	}
+	return config
+}
+
 // NewClient returns a client for a result of ParseURL. It neither reuses connections nor follows redirects. For plain
-// HTTP, it refuses a host that resolves to another machine. ca, unless empty, replaces the system's CAs with PEM certificates.
-func NewClient(u *url.URL, ca string) *http.Client {
+// HTTP, it refuses a host that resolves to another machine.
+func NewClient(u *url.URL, config *tls.Config) *http.Client {
 	dialer := &net.Dialer{}
 	t := &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
 		DialContext:            dialer.DialContext,
+		TLSClientConfig:        config,
 		DisableKeepAlives:      true,
 		ForceAttemptHTTP2:      true,
 		MaxResponseHeaderBytes: maxHeader,
-	}
-	if ca != "" {
-		t.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
-		t.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(ca)) // an empty pool trusts nobody
 	}
 	if u.Scheme == "http" {
 		t.Proxy = nil

@@ -78,7 +78,8 @@ func (s *Source) newToken(ctx context.Context) (*oauth2.Token, error) {
 		return nil, unreachable(err)
 	}
 	client := clientcredentials.Config{ClientID: l.ClientID, ClientSecret: secret, TokenURL: l.TokenURL, Scopes: strings.Fields(l.Scope)}
-	token, err := client.Token(context.WithValue(ctx, oauth2.HTTPClient, httpout.NewClient(endpoint, l.CA)))
+	ctx = context.WithValue(ctx, oauth2.HTTPClient, httpout.NewClient(endpoint, httpout.Trusting(l.CA)))
+	token, err := client.Token(ctx)
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		code := cmp.Or(plainText(refusal.ErrorCode), httpout.StatusText(refusal.Response.StatusCode))
 		return nil, fax.Errorf(fax.Unavailable, "the token URL has refused the client: %.80s", code)

@@ -135,7 +135,7 @@ func (s *Source) send(ctx context.Context, address, rejected string) (*http.Resp
 	if err := s.authorize(request, rejected); err != nil {
 		return nil, err
 	}
-	answer, err := httpout.NewClient(request.URL, s.lookup.CA).Do(request)
+	answer, err := httpout.NewClient(request.URL, httpout.Trusting(s.lookup.CA)).Do(request)
 	if err != nil {
 		return nil, unreachable(err)
 	}

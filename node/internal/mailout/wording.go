@@ -38,14 +38,14 @@ func Received(f fax.ReceivedFax, link string, linkOnly bool, zone *time.Location
 }
 
 // Filed returns the mail that brings a paper to a destination.
-func Filed(p fax.FiledPaper, zone *time.Location) Message {
+func Filed(p fax.FiledPaper, subject string, zone *time.Location) Message {
 	fields := ""
 	for _, name := range slices.Sorted(maps.Keys(p.Fields)) {
 		fields += row(name, p.Fields[name])
 	}
 	about := row("Title", p.Title) + row("From", p.Caller) + row("Received", p.Received.In(zone).Format(timeLayout))
 	return Message{
-		Subject:  strings.TrimSuffix(p.File, ".pdf"),
+		Subject:  subject,
 		Text:     paragraphs(fields, p.Warning, about+row("Filed by", p.By)+row("Document", p.Document)),
 		FileName: p.File,
 		PDF:      p.PDF,

@@ -273,17 +273,19 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	due, dueErr := l.LongestDue(now)
 	queues, queuesErr := l.DestinationQueues()
 	undelivered, listErr := l.Undelivered()
+	refusing, refusingErr := l.RefusingDestinations()
 	bridges, bridgesErr := l.Bridges()
 	alarms, alarmsErr := l.Alarms()
 	expiring, expiryErr := expiryFaults(l, now)
 	leavers, err := leaverFaults(l)
-	if err := cmp.Or(dueErr, queuesErr, listErr, bridgesErr, alarmsErr, expiryErr, err); err != nil {
+	if err := cmp.Or(dueErr, queuesErr, listErr, refusingErr, bridgesErr, alarmsErr, expiryErr, err); err != nil {
 		return err
 	}
 	m.backlog = slices.Concat(
 		alarm.QueueFaults(due, agreed.AlarmQueueAge.In(settings)),
 		alarm.WebhookFaults(queues, now, agreed.AlarmWebhookAge.In(settings)),
 		alarm.DeliveryFaults(alarm.Unexplained(undelivered, alarms, now), now, agreed.AlarmDeliveryAge.In(settings)),
+		alarm.RefusalFaults(refusing), // replaces the fault of a late paper
 		leavers,
 		expiring,
 	)
@@ -300,7 +302,7 @@ func expiryFaults(l *ledger.Ledger, now time.Time) ([]alarm.Condition, error) {
 	}
 	targets, targetsErr := l.FilingDestinations("")
 	for _, d := range targets {
-		all = append(all, expiry.Certificate("destination/"+d.Name, d.CA, ""))
+		all = append(all, expiry.Certificate("destination/"+d.Name, d.CA+"\n"+d.ClientCertificate, ""))
 	}
 	lookups, lookupsErr := l.FilingLookups()
 	for name, lookup := range lookups {

@@ -42,6 +42,7 @@ type Config struct {
 	Reading *reading.Service
 	// TextWaits returns how long after its arrival a fax may wait for its text.
 	TextWaits  func() (folder, mail time.Duration)
+	Zone       func() *time.Location // of this node
 	Mail       delivery.Kind
 	Folders    []delivery.Folder
 	Printing   delivery.Program
@@ -66,10 +67,11 @@ func Open(cfg Config) (_ *Outbox, err error) {
 	c := cfg.Cluster
 	o := &Outbox{Config: cfg, spooler: delivery.Spooler{Node: c.Name()}, lastUp: map[string]time.Time{}}
 	recorder := access.NewRecorder(c.Name(), c).Identifying(c.Ledger().Identify)
+	o.serveZone()
 	kinds := map[string]delivery.Kind{
 		fax.KindMail:   o.afterReading(cfg.Mail),
 		fax.KindFolder: delivery.Folders(cfg.Folders),
-		fax.KindFiling: delivery.Filings(c.Ledger(), c.Name(), cfg.Folders, cfg.Mail),
+		fax.KindFiling: delivery.FilingsAcrossZones(c.Ledger(), c.Name(), cfg.Folders, cfg.Mail, o.siteTime),
 	}
 	o.runner, err = delivery.Open(delivery.Config{
 		Node:     c.Name(),
@@ -77,6 +79,7 @@ func Open(cfg Config) (_ *Outbox, err error) {
 		Network:  deliveryNetwork{c},
 		Faxes:    o,
 		Job:      c.Ledger().Job,
+		Filings:  c.Ledger().Filings,
 		Text:     o.awaitText,
 		Kinds:    kinds,
 		Dir:      filepath.Join(cfg.Dir, "printed"),

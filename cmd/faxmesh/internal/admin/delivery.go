@@ -28,8 +28,8 @@ func (a *app) deliveryCommand() *cobra.Command {
 		Short: "List, repeat and redirect deliveries to printers, folders, mail and webhooks",
 		Long: `List, repeat and redirect deliveries to printers, folders, mail addresses and webhooks.
 A fax that could not be delivered raises an alarm until its delivery is repeated,
-redirected or cancelled. A failed filing returns to its team instead, and cannot be
-repeated or redirected here.`,
+redirected or cancelled. A failed filing returns to its team instead. It cannot be
+redirected, and can be repeated only until somebody works on the fax.`,
 		Example: `  faxmesh admin delivery list --state failed
   faxmesh admin delivery repeat --failed --to archive --from 7d
   faxmesh admin delivery redirect DELIVERY printer north/hall`,
@@ -99,7 +99,7 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 				return terminal.Usagef("specify either the IDs of deliveries or --failed; see: faxmesh admin delivery list")
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				returned := false
+				filings := map[string]string{} // their faxes, by delivery ID
 				if failed {
 					found, err := c.FindDeliveries(cmd.Context(), filter)
 					if err != nil {
@@ -110,24 +110,31 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 					}
 					slices.SortStableFunc(found, func(a, b fax.Delivery) int { return cmp.Compare(a.Event.At, b.Event.At) })
 					for _, d := range found {
-						switch {
-						case d.Event.Kind == fax.EventTest:
-						case d.Target.Kind == fax.KindFiling:
-							a.PrintLine("fax %s was not filed, and has returned to its team", terminal.Clean(d.Event.Fax))
-							returned = true
-						default:
+						if d.Event.Kind != fax.EventTest {
 							ids = append(ids, d.ID)
+						}
+						if d.Target.Kind == fax.KindFiling {
+							filings[d.ID] = d.Event.Fax
 						}
 					}
 				}
-				if len(ids) == 0 && !returned {
+				if len(ids) == 0 {
 					a.PrintLine("no delivery has failed")
 				}
 				for _, id := range ids {
-					if err := act(cmd.Context(), c, id); err != nil {
-						return err
+					var err error
+					withTeam := filings[id] != "" && name != "repeat"
+					if !withTeam {
+						err = act(cmd.Context(), c, id)
 					}
-					a.PrintLine(successFormat, terminal.Clean(id))
+					switch {
+					case withTeam || filings[id] != "" && fax.KindOf(err) == fax.Conflict:
+						a.PrintLine("fax %s was not filed, and has returned to its team", terminal.Clean(filings[id]))
+					case err != nil:
+						return err
+					default:
+						a.PrintLine(successFormat, terminal.Clean(id))
+					}
 				}
 				return nil
 			})

@@ -57,11 +57,15 @@ func (a *app) addDestinationFlags(cmd *cobra.Command, d *fax.FilingDestinationCh
 	f := cmd.Flags()
 	f.StringSliceVar(&d.Departments, "department", nil, "departments whose members may file here, comma-separated")
 	f.BoolVar(&d.Everybody, "everybody", false, "let every account but a visitor file here")
-	f.StringVar(&d.FileName, "file-name", "", "name of the PDF, with {date}, {id} and {FIELD} (default: all fields and the ID)")
+	f.StringVar(&d.FileName, "file-name", "", "name of the PDF, with {day}, {date}, {id}, {FIELD} and for a folder / (default: all fields and the ID)")
 	f.BoolVar(&d.Sidecar, "sidecar", false, "folder: also write the fields to a JSON file")
 	f.BoolVar(&d.TLS, "tls", false, "hl7: connect with TLS")
 	f.StringArrayVar(&d.Constants, "constant", nil, "hl7: a value of every message, such as MSH-5=ARCHIVE; repeatable")
 	f.Func("ca-file", "webhook, hl7: PEM `file` with the certificate of a private CA", readInto(&d.CA))
+	f.Func("client-cert-file", "webhook, hl7: PEM `file` with a client certificate and its private key", func(path string) error {
+		d.ClientKeyPair = new("")
+		return readInto(d.ClientKeyPair)(path)
+	})
 	f.Func("header-file", "webhook: `file` with a header such as \"X-API-Key: KEY\"; - is standard input", func(path string) error {
 		header, err := a.readHeader(path)
 		d.Header = &header
@@ -105,7 +109,7 @@ func (a *app) destinationSet() *cobra.Command {
 				setIfGiven(cmd, "tls", &d.TLS, given.TLS)
 				setIfGiven(cmd, "constant", &d.Constants, slices.DeleteFunc(given.Constants, func(c string) bool { return c == "" }))
 				setIfGiven(cmd, "ca-file", &d.CA, given.CA)
-				d.Header, d.NewSecret = given.Header, given.NewSecret
+				d.Header, d.NewSecret, d.ClientKeyPair = given.Header, given.NewSecret, given.ClientKeyPair
 				return nil
 			})
 		},

@@ -1,0 +1,27 @@
+package ledger
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestSharedReasonNamesNoPatient(t *testing.T) {
+	fields := []fax.FilingField{{Name: "Patient"}, {Name: "Kind", Choices: []string{"a", "b"}}}
+	for refusals, want := range map[string]string{ // each starts with the patient and the kind
+		"1aDatabase unavailable (HL7 AR)|2aDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
+		"1aNo patient Ada Lowe (404)|1aNo patient Ada Lowe (404)|2aNo patient Li (404)": "No patient … (404)",
+		"1aAda Lowe has left|1bAda Lowe has left":                                       "",
+		"1aAda Lowe has left": "",
+	} {
+		var refused []fax.Filing
+		for text := range strings.SplitSeq(refusals, "|") {
+			values := []fax.FieldValue{{Name: "Patient", Value: text[:1]}, {Name: "Kind", Value: text[1:2]}}
+			refused = append(refused, fax.Filing{Fields: values, Reason: text[2:]})
+		}
+		if got := sharedReason(refused, fields); got != want {
+			t.Errorf("%s: got %q, want %q", refusals, got, want)
+		}
+	}
+}

@@ -7,23 +7,44 @@ import (
 
 func TestPagesNameDifferentPeople(t *testing.T) {
 	for pages, want := range map[string]bool{
-		"Patient: Olga Winter|Patient: Aylin Novak":                     true,
-		"Patient: Olga Winter|Re: Mrs Aylin Novak, 28.04.1944":          true,
-		"Re: Mrs Olga Winter|Name:\rNOVAK, Aylin":                       true,
-		"Patient: Olga Winter|Patient Peter Winter":                     true,
-		"患者: 山田太郎|患者: 佐藤花子":                                             true,
-		"Patient: Olga Winter|Patient name: WINTER, Olga Maria":         false,
-		"Patient: Jörg Müller|Patient: Jorg Miiller":                    false,
-		"Subject: Documents as requested|Patient: Olga Winter":          false,
-		"Re: Discharge Summary|Discharge summary\rPatient: Olga Winter": false,
-		"Patient: Olga Winter|Name: Dr Amir Haddad\rfor Olga Winter":    false,
-		"Patient: Olga Winter|The findings continue here.":              false,
+		"Patient: Olga Winter|Patient: Aylin Novak":                            true,
+		"Patient: Olga Winter|Re: Mrs Aylin Novak, 28.04.1944":                 true,
+		"Re: Mrs Olga Winter|Name:\rNOVAK, Aylin":                              true,
+		"Patient: Olga Winter|Patient Peter Winter":                            true,
+		"患者: 山田太郎|患者: 佐藤花子":                                                    true,
+		"Patient: Olga Winter|Patient name: WINTER, Olga Maria":                false,
+		"Patient: Jörg Müller|Patient: Jorg Miiller":                           false,
+		"Subject: Documents as requested|Patient: Olga Winter":                 false,
+		"Re: Discharge Summary|Discharge summary\rPatient: Olga Winter":        false,
+		"Patient: Olga Winter|Name: Dr Amir Haddad\rfor Olga Winter":           false,
+		"Patient: Olga Winter|I saw Robert Sutton\r(born 1.2.1950) today":      true,
+		"Betr.: Klaus Meyer, geb. 16. Februar 1985|Patient: Meyer, K. Seite 2": false,
+		"Patient: Klaus Meyer|Name Vorname geb. am":                            false,
+		"Patient: Klaus Meyer|Betreff: Weiteres Vorgehen":                      false,
+		"Patient: Olga Winter|The findings continue here.":                     false,
 	} {
 		first, second, _ := strings.Cut(pages, "|")
 		a, okA := Text(first).Named()
 		b, okB := Text(second).Named()
 		if got := okA && okB && a.Differs(b); got != want {
 			t.Errorf("%q: the names %q and %q differ: %t", pages, a.Name, b.Name, got)
+		}
+	}
+}
+
+func TestNameFitsPerson(t *testing.T) {
+	for text, want := range map[string]bool{
+		"Patient: WARD-MÜLLER, Amir":                      true,
+		"Patient: Mr Arnir Miiller DOB: 15.10.1998":       true,
+		"Patient: Ward, A. Page 2":                        true,
+		"Patient: Mr Ward Müller":                         true,
+		"Patient: Dorothy Ward\rSon: Amir Ward-Müller":    false,
+		"Patient: Amir Khan":                              false,
+		"Lena Ward, born 3.4.2015, is Amir Ward's sister": false,
+	} {
+		named, ok := Text(text).Named()
+		if got := named.Fits("Ward-Müller", "Amir Paul"); !ok || got != want {
+			t.Errorf("%q has the name %q, which fits: %t", text, named.Name, got)
 		}
 	}
 }

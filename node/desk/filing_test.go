@@ -89,7 +89,7 @@ func (w *team) answer(destination, verb string) error {
 	case "silent":
 		outcome.Next, outcome.Unsure = now()+1000, true
 	case "taken-over":
-		w.must(ledger.PutNode{Node: fax.Node{Name: "south", Fingerprint: "f", Knows: ledger.Newest}})
+		w.must(ledger.PutNode{Node: fax.Node{Name: "south", Fingerprint: strings.Repeat("f", 64), Knows: ledger.Newest}})
 		w.must(ledger.MoveDeliveries{IDs: []string{last.ID}, From: "north", To: "south"})
 		return nil
 	case "confirms-first":

@@ -23,7 +23,12 @@ func (r *request) missedCuts(p *filingPage) (doubts []string) {
 				people[to], _ = r.visit.Candidates(r.Context(), p.ID, to, 0)
 			}
 		}
-		doubt := cmp.Or(r.otherCandidate(part, people[to].People), r.otherName(part, reading), r.otherInput(part, values[to]))
+		doubt := r.otherInput(part, values[to])
+		if part.Shown != nil {
+			doubt = cmp.Or(r.otherPerson(part, reading, people[to].People), doubt)
+		} else {
+			doubt = cmp.Or(r.otherName(part, reading), doubt)
+		}
 		if doubt != "" {
 			doubts = append(doubts, doubt)
 		}
@@ -31,13 +36,22 @@ func (r *request) missedCuts(p *filingPage) (doubts []string) {
 	return doubts
 }
 
-// otherCandidate describes a page of the part that has candidates, but not the chosen person.
-func (r *request) otherCandidate(part *filingPart, candidates []fax.FoundPerson) string {
+// otherPerson describes a page of the part that names somebody else than the chosen person: after a label, or as its only
+// candidates. Those may be relatives, if the label has the chosen person's name and not theirs.
+func (r *request) otherPerson(part *filingPart, reading *fax.Reading, candidates []fax.FoundPerson) string {
 	for _, page := range part.Pages {
-		named := candidatesOn(candidates, page)
-		if len(named) > 0 && !slices.ContainsFunc(named, func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number }) {
-			return r.T("Page %d names %s, but would be filed for %s.", page, r.foundRow(named[0]).Title, part.People.Chosen.Title)
+		label, labelled := textOf(reading, page).Named()
+		fits := func(p fax.FoundPerson) bool { return !labelled || label.Fits(p.Name, p.Given) }
+		listed := candidatesOn(candidates, page)
+		isListed := slices.ContainsFunc(listed, func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number })
+		name := label.Name
+		switch i := slices.IndexFunc(listed, fits); {
+		case i >= 0 && !isListed:
+			name = r.foundRow(listed[i]).Title
+		case fits(*part.Shown):
+			continue
 		}
+		return r.T("Page %d names %s, but would be filed for %s.", page, name, part.People.Chosen.Title)
 	}
 	return ""
 }

@@ -176,7 +176,7 @@ func (p *filingPage) sheet(page int) *filingSheet {
 func (r *request) describeParts(p *filingPage) {
 	reading := cmp.Or(r.reading(p.ID), &fax.Reading{})
 	p.nameParts(reading)
-	r.listPeople(p)
+	r.listPeople(p, reading)
 	found := map[string][]fax.FieldSuggestion{}
 	for _, part := range p.Parts {
 		if _, ok := found[part.Destination]; !ok && len(part.Inputs) > 0 {

@@ -90,7 +90,7 @@ func candidatesOn(people []fax.FoundPerson, pages ...int) (found []fax.FoundPers
 }
 
 // listPeople adds the candidates of each part, or the result of its search.
-func (r *request) listPeople(p *filingPage) {
+func (r *request) listPeople(p *filingPage, reading *fax.Reading) {
 	type result struct {
 		fax.FoundPeople
 		err error
@@ -114,6 +114,8 @@ func (r *request) listPeople(p *filingPage) {
 			p.Pending = r.T("Looking for the people on the pages…")
 		case candidates.Incomplete:
 			c.Note = r.T("The list may be incomplete.")
+		case len(own) == 0 && !reading.OCR:
+			c.Note = r.T("The text of these pages has not been read. Search for the person.")
 		case len(own) == 0:
 			c.Note = r.T("No record matches the text of these pages. Search for the person.")
 		}
@@ -121,12 +123,27 @@ func (r *request) listPeople(p *filingPage) {
 		if r.field("search") == part.Key && c.Search != "" {
 			own = r.searchPeople(p, part, own)
 		}
-		for _, person := range own {
-			c.Rows = append(c.Rows, r.foundRow(person))
+		r.setRows(c, own)
+	}
+}
+
+// setRows lists people, and the chosen person in any case. A number tells apart those who share a name and a date of birth.
+func (r *request) setRows(c *personChoice, people []fax.FoundPerson) {
+	for _, person := range people {
+		row := r.foundRow(person)
+		isDouble := func(p fax.FoundPerson) bool {
+			return p.Number != row.Number && p.FullName() == row.FullName() && p.Born == row.Born
 		}
-		if c.Chosen.Token != "" && !slices.ContainsFunc(c.Rows, func(row foundRow) bool { return row.Token == c.Chosen.Token }) {
-			c.Rows = append(c.Rows, c.Chosen)
+		if slices.ContainsFunc(people, isDouble) {
+			row.Title += " · " + row.Number
 		}
+		if row.Token == c.Chosen.Token {
+			c.Chosen = row
+		}
+		c.Rows = append(c.Rows, row)
+	}
+	if c.Chosen.Token != "" && !slices.ContainsFunc(c.Rows, func(row foundRow) bool { return row.Token == c.Chosen.Token }) {
+		c.Rows = append(c.Rows, c.Chosen)
 	}
 }
 

@@ -96,12 +96,30 @@ func TestPaperIsFiledOnlyForTheNamedPerson(t *testing.T) {
 
 func TestTwoNamesAreNotFiledAsOne(t *testing.T) {
 	c, b := filingDesk(t)
-	c.read(t, "Patient: Olga Winter", "Findings", "Re: Aylin Novak")
+	c.read(t, "Patient: Olga Winter", "Findings", "Re: Aylin Novak / born 28.04.1944")
 	equal(t, strings.Contains(b.get("/fax/one/file").Body.String(), ">Olga Winter · Aylin Novak<"), true)
 	w := b.post("/fax/one/file", b.filingForm("/fax/one/file", "1"))
 	equal(t, w.Code, http.StatusPreconditionRequired)
 	equal(t, strings.Contains(w.Body.String(), "Page 1 names “Olga Winter”, but page 3 names “Aylin Novak”."), true)
 	b.submit("/fax/one/file", b.filingForm("/fax/one/file?page=3", "1", "2").Encode()+"&page=3")
+}
+
+func TestRelativeIsNotThePatient(t *testing.T) {
+	c, b := filingDesk(t)
+	c.withLookup(t).Store(&[]fax.FoundPerson{
+		{Number: "1", Name: "Ward", Given: "Dorothy", Born: "1968-12-26"},
+		{Number: "2", Name: "Ward", Given: "Amir", Born: "1998-10-15"},
+		{Number: "3", Name: "Ward", Given: "Amir", Born: "1998-10-15"},
+	})
+	c.read(t, "Patient: Ward, Amir 15.10.1998 / Next of kin: Dorothy Ward 26.12.1968", "Patient: Ward, A. / Dorothy Ward 26.12.1968", "")
+	page := b.get("/fax/one/file").Body.String()
+	equal(t, strings.Contains(page, `data-title="Amir Ward, 15 October 1998 · 3"`), true)
+	for i, want := range map[int]int{2: http.StatusPreconditionRequired, 0: http.StatusSeeOther} { // in the order of the page
+		form := b.filingForm("/fax/one/file")
+		form.Set(form.Get("part")+"=person", personTokens(page)[i])
+		form.Set(form.Get("part")+"=named", personTokens(page)[i])
+		equal(t, b.post("/fax/one/file", form).Code, want)
+	}
 }
 
 func TestLookupForms(t *testing.T) {

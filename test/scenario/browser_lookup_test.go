@@ -43,7 +43,7 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b, batch := w.b, w.receive(olga+"Sheet 22\n", "Unreadable\n\nSheet 23\n", grace+"Sheet 24\n")
 	w.receive(grace + "Sheet 21\n")
 
-	// Five keys. Enter chooses nobody.
+	// Enter chooses nobody. A choice survives a reload.
 	b.open("/todo")
 	b.keys("b")
 	w.awaitScript(b, focused, "Grace Quinn, 23 February 1974")
@@ -53,7 +53,14 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.keys(" ")
 	b.expect(button, "File for Grace Quinn, 23 February 1974")
 	w.look("person")
-	b.keys("\rr\r")
+	b.open(b.script("location.pathname + location.search"))
+	w.awaitScript(b, button, "File for Grace Quinn, 23 February 1974")
+
+	// The choice cannot change while it is being confirmed.
+	stalled.Lock()
+	b.keys("r\r")
+	w.awaitScript(b, `document.querySelector("#parts").inert`, "true")
+	stalled.Unlock()
 	w.await("1000001 Report 21;", w.filed)
 	w.awaitScript(b, shownFax, batch)
 

@@ -158,11 +158,11 @@ func TestBrowserFilesWithoutLookup(t *testing.T) {
 	b.keys("b")
 	w.awaitValues("5823947,Letter")
 
-	// A reload does not bring back a value that was corrected. The cancelled paper may have arrived.
+	// A reload keeps a value that was corrected. The cancelled paper may have arrived.
 	b.keys("5823948")
 	b.open(b.script("location.pathname + location.search"))
-	w.awaitValues(",Letter")
-	b.keys("5823948\r")
+	w.awaitValues("5823948,Letter")
+	b.keys("\r")
 	b.awaitText("File these pages again?")
 	w.click("#question .main")
 	b.awaitText("Remove the earlier copy from Nurse · Patient 5823947")

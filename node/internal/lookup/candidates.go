@@ -17,7 +17,6 @@ const (
 	maxClues     = 300 // of one fax
 
 	candidateTime = 10 * time.Minute // for which candidates stay in memory
-	failureTime   = 5 * time.Second  // likewise, so that a caller who polls gets the error
 )
 
 // Page is the text of a page.
@@ -33,8 +32,9 @@ type candidateSearch struct {
 	err   error
 }
 
-// Candidates returns the people whose name stands on a page together with their date of birth or number. After
-// wait, unless that is 0, the result is pending: the search continues for a later call. The caller must not modify the result.
+// Candidates returns the people whose name stands on a page together with their date of birth or number, in the
+// order of the text. After wait, unless that is 0, the result is pending: the search continues for a later call.
+// The caller must not modify the result.
 func (s *Source) Candidates(ctx context.Context, pages []Page, received time.Time, wait time.Duration) (fax.FoundPeople, error) {
 	service, key := s.service, idempotency.Digest(s.lookup, pages, received)
 	service.mu.Lock()
@@ -44,13 +44,16 @@ func (s *Source) Candidates(ctx context.Context, pages []Page, received time.Tim
 		service.candidates[key] = c
 		go func() {
 			c.found, c.err = s.findCandidates(context.WithoutCancel(ctx), pages, received)
-			service.forgetLater(key, c.err)
+			time.AfterFunc(candidateTime, func() { service.forget(key, c) })
 			close(c.done)
 		}()
 	}
 	service.mu.Unlock()
 	select {
 	case <-c.done:
+		if c.err != nil { // the next call asks again
+			service.forget(key, c)
+		}
 		return c.found, c.err
 	case <-time.After(cmp.Or(wait, 2*seriesTime)):
 		return fax.FoundPeople{Pending: true}, nil
@@ -59,16 +62,12 @@ func (s *Source) Candidates(ctx context.Context, pages []Page, received time.Tim
 	}
 }
 
-func (s *Service) forgetLater(key string, failure error) {
-	lifetime := candidateTime
-	if failure != nil {
-		lifetime = failureTime
-	}
-	time.AfterFunc(lifetime, func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
+func (s *Service) forget(key string, c *candidateSearch) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.candidates[key] == c {
 		delete(s.candidates, key)
-	})
+	}
 }
 
 func (s *Source) findCandidates(ctx context.Context, pages []Page, received time.Time) (found fax.FoundPeople, err error) {
@@ -89,13 +88,14 @@ func (s *Source) findCandidates(ctx context.Context, pages []Page, received time
 	}
 	for i, page := range pages {
 		text := spellings(strings.Join(page.Words, " "))
+		var named []record
 		for _, q := range clues[i] {
 			found.Incomplete = found.Incomplete || responses[q].incomplete
-			for _, x := range responses[q].matching(q) {
-				if !x.merged && x.standsOn(text) {
-					found.People = addCandidate(found.People, x.FoundPerson, i+1)
-				}
-			}
+			named = append(named, slices.DeleteFunc(responses[q].matching(q), func(x record) bool { return x.merged || x.placeOn(text) < 0 })...)
+		}
+		slices.SortStableFunc(named, func(a, b record) int { return a.placeOn(text) - b.placeOn(text) })
+		for _, x := range named {
+			found.People = addCandidate(found.People, x.FoundPerson, i+1)
 		}
 	}
 	return found, nil

@@ -17,7 +17,7 @@ func (s *Source) Confirm(ctx context.Context, papers []fax.Paper) (refused fax.F
 		number, err := s.number.Value(p.Fields[s.number.Name])
 		switch {
 		case p.Fields[s.number.Name] == "":
-			err = fax.Errorf(fax.Invalid, "choose whose paper this is")
+			err = fax.Errorf(fax.Invalid, "choose whose paper this is, or give the number")
 		case err == nil:
 			queries[i] = query{fax.ColumnNumber, number}
 			all = append(all, queries[i])

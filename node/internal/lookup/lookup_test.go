@@ -111,7 +111,7 @@ func checkRegister(t *testing.T, s *Source) {
 		"Grace Quinn, MRN 1000003":                                                 "",
 		"Grace Quinn, our number 1000002":                                          "2[1]",
 		"Maria Rossi 03/04/2015":                                                   "3[1]",
-		"Mario Rossi 4.3.15, whose mother is Grace Quinn (1974-02-23)":             "1[1] 4[1]",
+		"Mario Rossi 4.3.15, whose mother is Grace Quinn (1974-02-23)":             "4[1] 1[1]",
 		"Joerg Mueller-Luedenscheid, geb. 24.12.1950":                              "5[1]",
 		"Jorg Muller Ludenscheid 24. Dezember 1950":                                "5[1]",
 		"Anna van der Berg 23.02.1974":                                             "6[1]",
@@ -167,7 +167,7 @@ func checkRegister(t *testing.T, s *Source) {
 		{"1000003", "Quinn", "", "Surname: the record with this number has another value"},
 		{"1000010", "", "", "Patient: the records system has nobody with this number"},
 		{"100", "", "", "Patient: the value must have the form [0-9]{7}"},
-		{"", "Quinn", "", "Patient: choose whose paper this is"},
+		{"", "Quinn", "", "Patient: choose whose paper this is, or give the number"},
 	} {
 		if got := confirm(t, s, c.number, c.surname, c.born); got != c.want {
 			t.Errorf("confirming %+v gives %q", c, got)

@@ -1,6 +1,7 @@
 package lookup
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,10 +33,26 @@ func (n name) firstGiven() string {
 	return first
 }
 
-// standsOn reports whether the spellings of a page have a surname of x, and its first given name if there is one.
-func (x record) standsOn(page []string) bool {
-	has := func(text string) bool { return anyPair(page, spellings(text), strings.Contains) }
-	return slices.ContainsFunc(x.names, func(n name) bool { return has(n.family) && (n.given == "" || has(n.firstGiven())) })
+// placeOn returns the offset in the spellings of a page from which on they have had a surname of x, and its first given
+// name if there is one. It returns -1 if the page lacks either.
+func (x record) placeOn(page []string) int {
+	find := func(text string) int {
+		for _, words := range page {
+			for _, spelling := range spellings(text) {
+				if i := strings.Index(words, spelling); i >= 0 {
+					return i
+				}
+			}
+		}
+		return -1
+	}
+	for _, n := range x.names {
+		family, given := find(n.family), find(cmp.Or(n.firstGiven(), n.family))
+		if min(family, given) >= 0 {
+			return max(family, given)
+		}
+	}
+	return -1
 }
 
 // fits reports whether each typed word starts a word of one name of x, and one of them a word of its surname.

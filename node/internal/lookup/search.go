@@ -30,8 +30,9 @@ func (s *Source) Search(ctx context.Context, account, text string) (found fax.Fo
 	if err != nil {
 		return found, err
 	}
-	if !s.service.countSearch(account) {
-		return found, fax.Errorf(fax.Busy, "an account can make %d searches an hour; try again later", searchesPerHour)
+	if wait := s.service.countSearch(account); wait > 0 {
+		minutes := int(wait/time.Minute) + 1
+		return found, fax.Errorf(fax.Busy, "an account can make %d searches an hour; the next is possible in %d min", searchesPerHour, minutes)
 	}
 	responses, err := s.askAll(ctx, plan.queries)
 	if err != nil {
@@ -139,16 +140,16 @@ func countLetters(text string) (n int) {
 	return n
 }
 
-// countSearch counts a search of an account, and reports whether it is within the limit.
-func (s *Service) countSearch(account string) bool {
+// countSearch counts a search of an account. If that is beyond the limit, it returns the time until the next.
+func (s *Service) countSearch(account string) (wait time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	recent := slices.DeleteFunc(s.searches[account], func(at time.Time) bool { return time.Since(at) >= time.Hour })
 	if len(recent) >= searchesPerHour {
-		return false
+		return time.Hour - time.Since(recent[0])
 	}
 	s.searches[account] = append(recent, time.Now())
-	return true
+	return 0
 }
 
 func (s *Service) refundSearch(account string) {

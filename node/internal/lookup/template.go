@@ -119,7 +119,7 @@ func checkFill(fill []string, fields []fax.FilingField) error {
 		names, columns = append(names, name), append(columns, column)
 	}
 	if !slices.Contains(columns, fax.ColumnNumber) {
-		return fax.Errorf(fax.Invalid, "name the field that gets the number, as in Patient=number")
+		return fax.Errorf(fax.Invalid, "choose the field that gets the number; on the command line, add --fill FIELD=number")
 	}
 	return nil
 }

@@ -17,18 +17,18 @@ function reveal(input) {
   if (input instanceof HTMLInputElement) input.select();
 }
 
-// A value of a failed filing that the user has overwritten is not filled in again after a reload.
-const kept = keptInput("overwritten"), overwritten = new Set(kept?.fax === form.dataset.fax ? kept.values : []);
-const initialValue = (/** @type {HTMLInputElement} */ input) => input.defaultValue ?? one("[selected]", input)?.value;
+// What the user has entered survives a reload. The name of an input has the key of its part, so it stays with its pages.
+const kept = keptInput("filing");
+/** @type {Record<string, string>} */
+const entered = kept?.fax === form.dataset.fax ? kept.values : {};
 
 /** @param {HTMLElement} where */
-function clearOverwritten(where) {
-  for (const input of inputs(where).filter(input => input.value && overwritten.has(input.value))) {
-    input.value = "";
-    input.nextElementSibling?.replaceChildren(t("You had corrected this value. Enter it again."));
+function restoreEntered(where) {
+  for (const input of all(":is(.field, .people, .find) :is(input, select)", where).filter(input => input.name in entered)) {
+    if (input.type === "radio") input.checked = input.value === entered[input.name]; else input.value = entered[input.name];
   }
 }
-clearOverwritten(form);
+restoreEntered(form);
 
 const chosenPerson = (/** @type {Element} */ part) => one(".people :checked", part);
 const searchBox = (/** @type {Element} */ part) => one("[type=search]", part);
@@ -46,31 +46,35 @@ function namePeople() {
 }
 
 /**
- * updateCandidates shows candidates that have arrived late, unless the user has begun to search or has chosen.
+ * updateCandidates shows candidates that have arrived late, unless the user has searched or chosen.
  * @param {HTMLElement} part
  * @param {HTMLElement} fresh
  */
 function updateCandidates(part, fresh) {
   const list = one(".people", part), next = one(".people", fresh);
-  if (!list || chosenPerson(part) || searchBox(part).value || list.isEqualNode(next)) return;
-  const focused = one(":is(.people, .find) :focus", part);
+  if (!list || chosenPerson(part) || "searched" in list.dataset || list.isEqualNode(next)) return;
+  const focused = one(".people :focus", part) || one(".find :focus", part) && !searchBox(part).value;
   list.replaceWith(next);
+  restoreEntered(next);
   if (focused) personInput(part).focus();
 }
+
+const latestSearch = new WeakMap(); // by part
 
 /** @param {HTMLElement} part */
 async function search(part) {
   const box = searchBox(part), text = box.value, fields = new URLSearchParams(/** @type {any} */ (new FormData(form)));
   fields.set("search", part.id);
-  part.ariaBusy = "true";
-  const response = await request(form.action, { method: "POST", body: fields }).finally(() => { part.ariaBusy = null; });
+  latestSearch.set(part, fields);
+  const response = await request(form.action, { method: "POST", body: fields });
   if (response.status === 401) document.dispatchEvent(new Event("session-ended"));
   if (!response.ok) throw new Error(await response.text());
   const found = one(`[id="${part.id}"] .people`, new DOMParser().parseFromString(await response.text(), "text/html"));
-  if (!found || box.value !== text) return;
+  if (!found || form.ariaBusy || latestSearch.get(part) !== fields) return;
   one(".people", part).replaceWith(found);
+  delete entered[part.id + "=person"];
   namePeople();
-  if (one(".find :focus", part)) reveal("searched" in found.dataset || !text ? personInput(part) : box);
+  if (box.value === text && one(".find :focus", part)) reveal("searched" in found.dataset || !text ? personInput(part) : box);
 }
 
 // Parts are kept by their key, so that their input returns when a cut is taken back.
@@ -85,7 +89,7 @@ function updatePart(fresh) {
   const names = (/** @type {HTMLElement} */ e) => all(".field :is(input, select), .find input", e).map(input => input.name).join();
   if (!part || names(part) !== names(fresh)) {
     parts.set(fresh.id, fresh);
-    clearOverwritten(fresh);
+    restoreEntered(fresh);
     return fresh;
   }
   const destination = one(":scope > select", part), suggestions = all(".suggestions", fresh);
@@ -141,9 +145,15 @@ function showErrors(page) {
 async function submit() {
   await arranged;
   const { next, text, undo } = await asking((/** @type {FormData} */ fields) => post(form.action, fields), new FormData(form));
-  discardInput("overwritten");
+  discardInput("filing");
   leaveWithUndo(next, text, undo && "/triage", { do: undo, fax: form.dataset.fax }, one("#back").href);
 }
+
+// While a request is on its way, the screen must keep naming the people for whom it files.
+const setBusy = (/** @type {boolean} */ busy) => {
+  form.ariaBusy = busy ? "true" : null;
+  all("#sheets, #parts").forEach(region => { region.inert = busy; });
+};
 
 const startSearch = (/** @type {HTMLElement} */ part) => search(part).catch(error => { one(".people .error", part).textContent = error.message; });
 
@@ -151,10 +161,12 @@ form.addEventListener("submit", (/** @type {SubmitEvent} */ e) => {
   e.preventDefault();
   if (e.submitter?.matches(".find *")) return startSearch(/** @type {HTMLElement} */ (e.submitter.closest("fieldset")));
   if (form.ariaBusy) return;
-  form.ariaBusy = "true";
+  const focused = one(":focus", form);
+  setBusy(true);
   failure.textContent = "";
   submit().catch(error => {
-    form.ariaBusy = null;
+    setBusy(false);
+    focused?.focus({ preventScroll: true });
     if (error.message.startsWith("<!doctype")) showErrors(new DOMParser().parseFromString(error.message, "text/html"));
     else failure.textContent = error.message;
   });
@@ -172,7 +184,10 @@ const chosen = new Set(all("fieldset > select")
  */
 function personChanged(input) {
   const part = /** @type {HTMLElement} */ (input.closest("fieldset"));
-  if (input.type === "search" && chosenPerson(part)) chosenPerson(part).checked = false;
+  if (input.type === "search") {
+    delete entered[part.id + "=person"];
+    if (chosenPerson(part)) chosenPerson(part).checked = false;
+  }
   one(".people .error", part).replaceChildren();
   namePeople();
 }
@@ -187,14 +202,18 @@ function changed(input) {
     if (input.value) selects.slice(selects.indexOf(input)).forEach(select => { select.value = input.value; });
   }
   if (definesParts(input.name)) return arrange();
-  if (input.matches(":is(.people, .find) *")) return personChanged(input);
-  if (input.value === initialValue(input)) overwritten.delete(input.value); else overwritten.add(initialValue(input));
-  keepInput({ fax: form.dataset.fax, values: [...overwritten] }, "overwritten");
-  input.ariaInvalid = "false";
-  document.getElementById(input.id + "-error")?.replaceChildren();
+  if (input.matches(":is(.people, .find) *")) {
+    personChanged(input);
+  } else {
+    input.ariaInvalid = "false";
+    document.getElementById(input.id + "-error")?.replaceChildren();
+  }
+  entered[input.name] = input.value;
+  keepInput({ fax: form.dataset.fax, values: entered }, "filing");
 }
 form.addEventListener("input", (/** @type {{ target: HTMLInputElement }} */ { target }) => { if (target !== large) changed(target); });
 
+one("#back").addEventListener("click", () => discardInput("filing"));
 form.addEventListener("change", namePeople); // roam.js restores input with this event
 
 form.addEventListener("click", (/** @type {{ target: Element }} */ { target }) => {
@@ -241,7 +260,7 @@ async function advance() {
 }
 
 document.addEventListener("keydown", e => {
-  if (e.isComposing || one("dialog[open]")) return;
+  if (e.isComposing || form.ariaBusy || one("dialog[open]")) return;
   if (e.key === "Escape" && large.checked && large.offsetParent) large.checked = false;
   else if (e.key === "Escape" && !edited) one("#back").click();
   else if (e.key === "Enter" && e.repeat) e.preventDefault();
@@ -263,5 +282,6 @@ async function poll() {
 setTimeout(poll, pollInterval);
 
 namePeople();
-const first = one("fieldset") && !one(":focus") && firstInput(one("fieldset"));
-if (first) reveal(first);
+const firstPart = one("fieldset"), firstDestination = one("fieldset > select");
+const first = firstDestination?.value === "" ? firstDestination : firstPart && firstInput(firstPart);
+if (first && !one(":focus")) reveal(first);

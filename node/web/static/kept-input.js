@@ -10,7 +10,7 @@ export function keepInput(input, key = "typed") {
 }
 
 function discardAfterSignOut() {
-  for (const key of ["typed", "comments", "overwritten"]) if (keptInput(key)?.signOut !== lastSignOut()) discardInput(key);
+  for (const key of ["typed", "comments", "filing"]) if (keptInput(key)?.signOut !== lastSignOut()) discardInput(key);
 }
 discardAfterSignOut();
 addEventListener("storage", discardAfterSignOut);

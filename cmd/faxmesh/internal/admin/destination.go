@@ -149,6 +149,9 @@ func (a *app) destinationField() *cobra.Command {
 	f.StringVar(&field.Pattern, "pattern", "", "regular expression for the whole value")
 	f.StringVar(&field.Example, "example", "", "a value that explains the pattern to users")
 	f.Func("choice", "a possible `value`, instead of a pattern; repeatable", func(choice string) error {
+		if strings.Contains(choice, "=") {
+			fmt.Fprintf(a.Err, "note: all of %q is the value; for a code with a label, use --label\n", choice)
+		}
 		field.Choices = append(field.Choices, choice)
 		return nil
 	})

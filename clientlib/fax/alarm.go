@@ -32,7 +32,11 @@ const (
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping, AlarmRelease, AlarmLookup}
+var AlarmKinds = []AlarmKind{
+	AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook,
+	AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory,
+	AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping, AlarmRelease, AlarmLookup,
+}
 
 // Remedy returns the section of the manual that explains how to end an alarm of this kind, as a
 // URL relative to the address of the web client.

@@ -65,15 +65,19 @@ type Filing struct {
 	By          string        `msgpack:"b" json:"by"`                         // an account, or "account/token"
 	At          Millis        `msgpack:"t" json:"at"`                         // when the user filed the fax
 	State       DeliveryState `msgpack:"s" json:"state"`                      // pending, delivered, failed or cancelled
-	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered, or the receiver's warning
+	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered
 
 	// Unsure is set if the fax is not delivered, but an attempt may have arrived without a confirmation.
 	Unsure bool `msgpack:"u,omitempty" json:"unsure,omitempty"`
 	// Surplus is set if the destination may have a copy of these pages that somebody should remove: an earlier
 	// one, or this one, which has arrived despite its cancellation.
 	Surplus bool `msgpack:"x,omitempty" json:"surplus,omitempty"`
-	// SurplusFields holds the values of that copy, if it was made of the same fax or part.
+	// SurplusFields holds the values of that copy, unless it was made of a fax that not all recipients of this one have.
 	SurplusFields []FieldValue `msgpack:"y,omitempty" json:"surplus_fields,omitempty"`
+	// SurplusIn names the destinations of such copies, if one of them is not Destination.
+	SurplusIn []string `msgpack:"yi,omitempty" json:"surplus_in,omitempty"`
+	// Warning is the text that came with an HL7 receiver's confirmation.
+	Warning string `msgpack:"wa,omitempty" json:"warning,omitempty"`
 }
 
 // FiledPaper is the sidecar of a filed PDF, and the data that a webhook gets with it.

@@ -102,8 +102,8 @@ func (t FilingDestination) CheckFields() (err error) {
 	if t.Kind == KindFolder { // a slash ends the name of a subfolder
 		forbidden = strings.ReplaceAll(forbidden, "/", "")
 	}
-	isBad := func(name string) bool { return name == "" || name[0] == '.' }
-	if !isLine(literal, MaxFieldValue/2) || strings.ContainsAny(literal, forbidden) || slices.ContainsFunc(strings.Split(literal, "/"), isBad) {
+	badStart := slices.ContainsFunc(strings.Split(literal, "/"), func(name string) bool { return name == "" || name[0] == '.' })
+	if !isLine(literal, MaxFieldValue/2) || strings.ContainsAny(literal, forbidden) || badStart {
 		return Errorf(Invalid, "the file name is too long, starts with a dot or a slash, or contains one of %s", forbidden)
 	}
 	return err

@@ -52,6 +52,9 @@ type (
 	MergeQueues struct{}
 )
 
+// attemptMargin allows for the clocks of two nodes and for a commit, in milliseconds.
+const attemptMargin = 3000
+
 // MaxMoved is the maximum number of IDs in a MoveDeliveries.
 const MaxMoved = 200
 
@@ -195,6 +198,7 @@ func (c CancelDelivery) apply(d *delta) (*fax.Job, error) {
 	if state := s.State(); state == fax.DeliveryDone || state == fax.DeliveryCancelled {
 		return nil, fax.Errorf(fax.Conflict, "delivery %s is already %s", s.ID, state)
 	}
+	resting := s.Text == reasonWithFax && s.Next > c.At+attemptMargin // a refused paper, whose next attempt has not begun
 	d.takeDelivery(s)
 	s.Next, s.Ended, s.Failed, s.Cancelled = 0, max(c.At, 1), true, true
 	if name := s.destination(); name != "" {
@@ -204,7 +208,7 @@ func (c CancelDelivery) apply(d *delta) (*fax.Job, error) {
 	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "cancel-delivery", Object: s.Event.Fax,
 		Detail: clip(fmt.Sprintf("%s, to %s", s.ID, d.targetOf(s)), maxDetail)})
-	d.endFiling(s.Delivery, stamp{c.By, c.Node, c.At})
+	d.endFiling(s.Delivery, stamp{c.By, c.Node, c.At}, !resting)
 	return nil, nil
 }
 

@@ -206,7 +206,7 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 		Detail: fmt.Sprintf("%s, to %s: %s", e.Event.Kind, t.Place(), o.Text),
 		Values: values,
 	})
-	d.endFiling(e, stamp{"", o.Node, o.At})
+	d.endFiling(e, stamp{"", o.Node, o.At}, false)
 }
 
 // retainDelivery adds e to the history of failed or of other ended deliveries, dropping the

@@ -103,10 +103,11 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 		content := fmt.Sprintf("%d %q %d", pages, p.Fields, len(filter(earlier, filedPages.sure)))
 		document := derivedID(cmp.Or(f.Batch, f.ID), r.Name, content)
 		earlier = filter(earlier, func(x filedPages) bool { return x.Unsure != document }) // the receiver can recognize that one
+		earlier = append(earlier, d.straysElsewhere(f, pages, r.Name, p.Fields)...)
 		if len(earlier) > 0 && !c.Confirm {
 			return nil, fax.Errorf(fax.Duplicate,
 				"%s has already sent some of these pages to %s; if you file them again, the fax stays open for removing the first copy",
-				d.personNames(earlier[0].By), r.Name)
+				d.personNames(earlier[0].By), earlier[0].Destination)
 		}
 		filings[i] = fax.Filing{
 			ID:          hashedID(c.ID + p.ID),
@@ -119,11 +120,7 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 			State:       fax.DeliveryPending,
 			Surplus:     len(earlier) > 0,
 		}
-		for _, own := range f.Filings { // the newest, since each names the one before
-			if p.ID == f.ID && slices.ContainsFunc(earlier, func(x filedPages) bool { return x.Filing == own.ID }) {
-				filings[i].SurplusFields = own.Fields
-			}
-		}
+		d.nameCopies(&filings[i], f, earlier)
 	}
 	return filings, nil
 }

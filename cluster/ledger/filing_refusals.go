@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -53,8 +54,7 @@ func (l *Ledger) HoldsRefusal(e fax.Delivery, now time.Time) (bool, error) {
 	})
 }
 
-// noteAttempt stores what the outcome of an attempt says about its filing and its destination. It returns the
-// text for the delivery.
+// noteAttempt updates a filing and its destination after an attempt. It returns the text for the delivery.
 func (d *delta) noteAttempt(e fax.Delivery, o Outcome) (text string) {
 	t, err := d.filingDestination(e.Target.Address)
 	if e.Target.Kind != fax.KindFiling || err != nil {
@@ -114,19 +114,19 @@ func (l *Ledger) RefusingDestinations() ([]RefusingDestination, error) {
 	})
 }
 
-// sharedReason returns the words that the reasons of all filings have, with an ellipsis for the others. An alarm
-// outlives the faxes, so the result is empty unless the filings have different values, and so concern different people.
+// sharedReason returns the words that the reasons of all filings have, with an ellipsis for the others. An alarm outlives
+// the faxes, so the result is empty if those words may concern one person: if the papers agree in their first field that
+// is no choice or date, or if the words repeat a value of such a field.
 func sharedReason(refused []fax.Filing, fields []fax.FilingField) string {
-	identities, reasons := map[string]bool{}, [][]string{}
+	fields = filter(fields, func(f fax.FilingField) bool { return f.Date == "" && len(f.Choices) == 0 })
+	identities, values, reasons := map[string]bool{}, []string{}, [][]string{}
 	for _, r := range refused {
-		identity := ""
-		for _, v := range r.Fields {
-			if slices.ContainsFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name && f.Date == "" && len(f.Choices) == 0 }) {
-				identity += v.Value + "\n"
-			}
-		}
-		if identity == "" {
-			identity = r.Fax
+		own := filter(r.Fields, func(v fax.FieldValue) bool {
+			return slices.ContainsFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name })
+		})
+		identity := r.Fax
+		for _, v := range slices.Backward(own) {
+			identity, values = v.Value, append(values, plainWords(v.Value)...)
 		}
 		identities[identity], reasons = true, append(reasons, strings.Fields(r.Reason))
 	}
@@ -140,5 +140,14 @@ func sharedReason(refused []fax.Filing, fields []fax.FilingField) string {
 		}
 		shared = append(shared, word)
 	}
-	return strings.Join(slices.Compact(shared), " ")
+	text := strings.Join(slices.Compact(shared), " ")
+	if slices.ContainsFunc(plainWords(text), func(word string) bool { return slices.Contains(values, word) }) {
+		return ""
+	}
+	return text
+}
+
+// plainWords returns the runs of letters and digits in text, in folded case.
+func plainWords(text string) []string {
+	return strings.FieldsFunc(fax.Fold(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }

@@ -8,11 +8,12 @@ import (
 )
 
 func TestSharedReasonNamesNoPatient(t *testing.T) {
-	fields := []fax.FilingField{{Name: "Patient"}, {Name: "Kind", Choices: []string{"a", "b"}}}
+	fields := []fax.FilingField{{Name: "Patient"}, {Name: "Kind"}}
 	for refusals, want := range map[string]string{ // each starts with the patient and the kind
 		"1aDatabase unavailable (HL7 AR)|2aDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
 		"1aNo patient Ada Lowe (404)|1aNo patient Ada Lowe (404)|2aNo patient Li (404)": "No patient … (404)",
 		"1aAda Lowe has left|1bAda Lowe has left":                                       "",
+		"1aNo room for A. (404)|2aNo room for A. (404)":                                 "",
 		"1aAda Lowe has left": "",
 	} {
 		var refused []fax.Filing

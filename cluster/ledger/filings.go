@@ -18,7 +18,6 @@ type filingRecord struct {
 
 	Doubt      bool       `msgpack:"db,omitempty"` // an unconfirmed attempt may have arrived
 	Refused    fax.Millis `msgpack:"rf,omitempty"` // when the receiver first refused the paper
-	Warning    string     `msgpack:"wa,omitempty"` // see Outcome
 	Repeatable bool       `msgpack:"rp,omitempty"` // it has failed while a task waited for nothing else
 }
 
@@ -34,6 +33,7 @@ type filedPages struct {
 	By          string `msgpack:"b"`
 	Pages       []int  `msgpack:"p"`
 	Unsure      string `msgpack:"u,omitempty"` // the fax.Filing.Document, if it is unknown whether that has arrived
+	Fax         string `msgpack:"f,omitempty"` // the fax or part that has the filing; since Revision9
 }
 
 func (x filedPages) sure() bool { return x.Unsure == "" }
@@ -112,6 +112,9 @@ func (d *delta) updateFiled(f *receivedRecord, r filingRecord, s stamp) {
 	if r.Unsure {
 		filed.Unsure = r.Document
 	}
+	if d.usesRevision9() {
+		filed.Fax = f.ID
+	}
 	for _, x := range []*receivedRecord{f, d.batchOf(f)} {
 		x.Filed = filter(x.Filed, func(old filedPages) bool { return old.Filing != r.ID })
 		if r.counts() || r.Unsure {
@@ -171,7 +174,7 @@ func (d *delta) shownFilings(id string, e timelineEntry) (filings []fax.Filing) 
 		all := orZero(load[receivedRecord](d, inReceived, part)).Filings
 		if len(all) > 0 {
 			newest := all[len(all)-1].Filing
-			newest.Fields, newest.SurplusFields, newest.Reason = nil, nil, ""
+			newest.Fields, newest.SurplusFields, newest.Reason, newest.Warning = nil, nil, "", ""
 			filings = append(filings, newest)
 		}
 	}

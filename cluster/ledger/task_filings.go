@@ -67,8 +67,9 @@ func (v taskView) awaitFiling() bool {
 
 var filingCancelled = fax.DeclareMessage("filing-cancelled", "the delivery was cancelled")
 
-// endFiling applies the outcome of the ended delivery e to its fax, if e is a filing.
-func (d *delta) endFiling(e fax.Delivery, s stamp) {
+// endFiling applies the outcome of the ended delivery e to its fax, if e is a filing. underWay is set if an attempt may
+// be in progress.
+func (d *delta) endFiling(e fax.Delivery, s stamp, underWay bool) {
 	if e.Target.Kind != fax.KindFiling {
 		return
 	}
@@ -80,13 +81,13 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 	v, wasPending := d.viewOfFiling(*r), r.pending()
 	entry := timelineEntry{Action: fax.ActionFilingFailed, By: s.by, At: s.at, Filing: r.ID}
 	expired := e.Ended.Time().Sub(e.Since().Time()) > fax.FilingMaxAge-24*time.Hour // a receiver may ask for a pause of a day
-	r.State, r.Reason, r.Unsure = e.State(), e.Text, e.Cancelled || e.Failed && (expired || d.mayHaveArrived(f, *r, e))
+	r.State, r.Reason, r.Unsure = e.State(), e.Text, underWay || e.Failed && (expired || d.mayHaveArrived(f, *r, e))
 	r.Repeatable = e.Failed && len(v.mine) > 0 && d.usesRevision9()
 	switch {
 	case e.Cancelled:
 		r.Reason = filingCancelled.With().String()
 	case !e.Failed:
-		r.Reason, entry.Action, entry.By = r.Warning, fax.ActionFiled, r.By
+		r.Reason, entry.Action, entry.By = "", fax.ActionFiled, r.By
 	}
 	unwanted := !wasPending && !e.Failed && f.markSurplus(r)
 	d.updateFiled(f, *r, s)

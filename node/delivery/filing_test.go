@@ -106,6 +106,11 @@ func TestClientCertificate(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(err), "demands a client certificate") || errors.As(err, &uncertain{}) {
 		t.Errorf("without a certificate: %v; want the cause, and no doubt", err)
 	}
+	hook := ledger.FilingDestination{FilingDestination: fax.FilingDestination{Address: "https://" + to.Address, CA: to.CA}}
+	_, err = postPaper(t.Context(), a, hook, fax.FiledPaper{})
+	if !errors.Is(err, errClientRejected) || errors.As(err, &uncertain{}) {
+		t.Errorf("a webhook without a certificate: %v; want the cause, and no doubt", err)
+	}
 	a.clientCertificates = server.TLS.Certificates
 	if ack, err := sendHL7(t.Context(), a, to, fax.FiledPaper{ID: "1"}); ack.Code != "CA" || err != nil {
 		t.Errorf("with a certificate: %+v, %v", ack, err)

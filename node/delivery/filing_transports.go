@@ -2,11 +2,9 @@ package delivery
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"slices"
@@ -20,10 +18,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
-const (
-	verdictTime = 10 * time.Second // for an HL7 application's verdict after CA
-	alertTime   = time.Second      // for a TLS 1.3 server's rejection of the client, which follows the handshake
-)
+// verdictTime is the wait for an HL7 application's verdict after CA.
+const verdictTime = 10 * time.Second
 
 // paperTime returns the timeout for sending a message of the given size and getting its confirmation. An administrator
 // waits for a test; for other papers, giving up too early makes a second copy.
@@ -63,7 +59,8 @@ func printable(text string) string {
 }
 
 // writeToFolder writes each document once. The response omits the file's name, which holds the fields.
-func (f filer) writeToFolder(ctx context.Context, a Attempt, t ledger.FilingDestination, subfolders []string, p fax.FiledPaper) (string, error) {
+func (f filer) writeToFolder(ctx context.Context, a Attempt, t ledger.FilingDestination, subfolders []string,
+	p fax.FiledPaper) (string, error) {
 	if len(p.File) > maxFileName || slices.ContainsFunc(subfolders, func(name string) bool { return len(name) > maxFileName }) {
 		return "", Permanent(errors.New("the values are too long for a file name; shorten them"))
 	}
@@ -93,6 +90,11 @@ func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax
 	a.Destination, a.Secret, a.SealedHeader = t.Webhook(), t.Secret, t.SealedHeader
 	a.Destination.CA, a.OldSecret, a.OldUntil = t.CA, t.OldSecret, t.OldUntil
 	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(a, len(body)))
+	if err != nil && status == 0 {
+		if rejection := rejectsClient(ctx, t.FilingDestination, a.clientCertificates); rejection != nil {
+			return "", Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", rejection)})
+		}
+	}
 	switch {
 	case status/100 == 4 && !slices.Contains(notAboutPaper, status):
 		return "", paperRefusal{code: httpout.StatusText(status), words: reasonIn(response)}
@@ -126,7 +128,7 @@ func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.File
 	if err != nil {
 		return ack, Permanent(err)
 	}
-	conn, err := dialHL7(ctx, t, a.clientCertificates)
+	conn, err := dialReceiver(ctx, t, a.clientCertificates)
 	if err != nil {
 		return ack, Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", err)})
 	}
@@ -148,39 +150,4 @@ func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.File
 		return ack, paperRefusal{code: "HL7 " + ack.Code, words: ack.Text}
 	}
 	return ack, nil
-}
-
-// dialHL7 connects to the receiver. After an error, it has certainly got no message.
-func dialHL7(ctx context.Context, t fax.FilingDestination, certificates []tls.Certificate) (net.Conn, error) {
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: PostTime}, Config: httpout.Trusting(t.CA)}
-	if !t.TLS {
-		return dialer.NetDialer.DialContext(ctx, "tcp", t.Address)
-	}
-	asked := false
-	dialer.Config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		asked = true
-		if len(certificates) == 0 {
-			return &tls.Certificate{}, nil
-		}
-		return &certificates[0], nil
-	}
-	conn, err := dialer.DialContext(ctx, "tcp", t.Address)
-	if err == nil && asked {
-		err = awaitRejection(conn)
-	}
-	if err != nil && asked {
-		return nil, fmt.Errorf("it demands a client certificate that it trusts: %w", err)
-	}
-	return conn, err
-}
-
-// awaitRejection closes conn and returns an error if the receiver ends it within alertTime.
-func awaitRejection(conn net.Conn) error {
-	_ = conn.SetReadDeadline(time.Now().Add(alertTime)) // fails only if Read does
-	_, err := conn.Read(make([]byte, 1))
-	if err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
-		return conn.SetReadDeadline(time.Time{})
-	}
-	conn.Close()
-	return err
 }

@@ -86,6 +86,8 @@ func (w *team) answer(destination, verb string) error {
 		return admin.RepeatDelivery(w.t.Context(), last.ID, fax.Target{})
 	case "refuses":
 		outcome.Failed = true
+	case "holds":
+		outcome.Next, outcome.Refused = now()+60_000, true
 	case "silent":
 		outcome.Next, outcome.Unsure = now()+1000, true
 	case "taken-over":
@@ -201,6 +203,12 @@ func TestFilingStories(t *testing.T) {
 		{sent + " 2, records refuses, other file billing 1, records repeated, records part", waiting},
 
 		// Doubt
+		{sent + ", records holds, clerk cancel-filing, " + sent + " corrected, records confirms", ""},
+		{sent + ", records silent, records holds, clerk cancel-filing, " + sent + " corrected !duplicate", unclaimed},
+		{sent + ", records silent, records refuses, clerk file billing, billing confirms", ""},
+		{sent + ", records silent, records refuses, clerk file billing corrected !duplicate", unclaimed},
+		{sent + ", records silent, records refuses, clerk file billing corrected anyway, billing confirms", unclaimed},
+		{sent + ", records silent, records refuses, " + filed + ", clerk file billing corrected, billing confirms", ""},
 		{sent + ", records silent, records refuses, " + sent + " corrected !duplicate, " + filed, ""},
 		{sent + ", records taken-over, records refuses, " + sent + " corrected !duplicate", unclaimed},
 		{sent + ", records silent, records refuses, records repeated, records refuses, " + sent + " corrected !duplicate", unclaimed},
@@ -376,4 +384,21 @@ func TestEarlierValuesStaySearchableUntilTheirCopyIsRemoved(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestTaskNamesTheCopyOfOtherPages(t *testing.T) {
+	for story, want := range map[string]string{
+		"clerk file records, records expires, clerk file records corrected anyway -1":                  "[] [{Patient 1234567}]",
+		"clerk file records 2, records expires, clerk file billing corrected anyway":                   "[records] [{Patient 1234567}]",
+		"clerk file records 2, records confirms, clerk send tech, clerk file records corrected anyway": "[] []", // tech lacks the part
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newFilingTeam(t)
+			w.tell(story)
+			last := w.filings[len(w.filings)-1]
+			if got := fmt.Sprint(last.SurplusIn, last.SurplusFields); got != want || !last.Surplus {
+				t.Errorf("%s: the task names %s, want %s", story, got, want)
+			}
+		})
+	}
 }

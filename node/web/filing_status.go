@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -36,7 +37,8 @@ func (r *request) surplusBadges(filings []fax.Filing) (badges []badge) {
 		if !f.Surplus {
 			continue
 		}
-		b := badge{Colour: "bad", Sign: "alarm", Head: r.T("Remove the earlier copy from %s", f.Destination)}
+		places := cmp.Or(strings.Join(f.SurplusIn, ", "), f.Destination)
+		b := badge{Colour: "bad", Sign: "alarm", Head: r.T("Remove the earlier copy from %s", places)}
 		b.More = r.valuesText(f.Destination, f.SurplusFields)
 		b.Text = strings.TrimSuffix(b.Head+" · "+b.More, " · ")
 		if !slices.ContainsFunc(badges, func(other badge) bool { return other.Text == b.Text }) {
@@ -86,12 +88,14 @@ func undelivered(f fax.Filing) bool {
 func (r *request) filingBadge(f fax.Filing) badge {
 	b := badge{Sign: "clock", Head: r.T("Being delivered to %s", f.Destination), More: r.Phrase(f.Reason)}
 	switch {
-	case f.Unsure && undelivered(f):
+	case f.Unsure && f.State == fax.DeliveryFailed: // the reason says that there may be a copy
+		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not confirmed by %s", f.Destination)
+	case f.Unsure && f.State == fax.DeliveryCancelled:
 		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not confirmed by %s, which may have a copy", f.Destination)
 	case undelivered(f):
 		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not delivered to %s", f.Destination)
 	case f.State == fax.DeliveryDone:
-		b.Colour, b.Sign, b.Head = "good", "done", r.T("Delivered to %s", f.Destination)
+		b = badge{Colour: "good", Sign: "done", Head: r.T("Delivered to %s", f.Destination), More: f.Warning}
 	case f.Reason != "":
 		b.Colour = "warn"
 	}
@@ -139,7 +143,9 @@ func (r *request) filingDetail(e fax.TimelineEntry) string {
 		case len(e.Parts) > 0:
 			details = append(details, r.filingBadge(f).Head)
 			slices.Sort(details)
-		case e.Action == fax.ActionFilingFailed && f.State != fax.DeliveryDone, e.Action == fax.ActionFiled:
+		case e.Action == fax.ActionFiled:
+			details = append(details, f.Warning)
+		case e.Action == fax.ActionFilingFailed:
 			details = append(details, r.Phrase(f.Reason))
 		case e.Action == fax.ActionFile:
 			details = append(details, r.valuesText(f.Destination, f.Fields))

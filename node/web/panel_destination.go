@@ -87,13 +87,14 @@ func (d destinationEditor) fieldSection(r *panelRequest) section {
 		s.Rows = append(s.Rows, row)
 	}
 	choicesHint := msg("One per line, instead of a pattern. With 57133-1=Referral, people see Referral, and the records system gets 57133-1.")
+	dateForms := append(optionsOf(""), optionsOf(fax.DateForms...)...)
 	dateHint := msg("Only for a date. The records system gets this form, however people type it.")
 	s.Form = &panelForm{Action: "field", Button: msg("Save the field"), Inputs: []input{
 		{Name: "field", Label: msg("Name of the field"), Required: true, Key: true},
 		{Name: "pattern", Label: msg("Pattern"), Hint: msg("A regular expression, such as [0-9]{7}. Text on the page that fits is suggested.")},
 		{Name: "example", Label: msg("Example")},
 		{Name: "choices", Label: msg("Choices"), Type: "textarea", Hint: choicesHint},
-		{Name: "date", Label: msg("Form of a date"), Type: "select", Hint: dateHint, Options: optionsOf(append([]string{""}, fax.DateForms...)...)},
+		{Name: "date", Label: msg("Form of a date"), Type: "select", Hint: dateHint, Options: dateForms},
 		{Name: "optional", Label: msg("May be left empty"), Type: "checkbox"},
 	}}
 	if d.Kind == fax.KindHL7 {
@@ -159,12 +160,14 @@ func (d destinationEditor) settingSection(inputs []input) section {
 		hint = msg("For example Authorization: Bearer TOKEN, or X-API-Key: KEY. It is stored encrypted and never shown again.")
 		inputs = append(inputs, authority, input{Name: "header", Label: msg("Authorization header (optional)"), Hint: hint})
 	case fax.KindHL7:
+		hint = msg("One per line, such as MSH-5=ARCHIVE, or MSH-18=8859/1 for the character set.")
 		inputs = append(inputs, input{Name: "tls", Label: msg("Connect with TLS"), Type: "checkbox"}, authority,
-			input{Name: "constants", Label: msg("Fixed values"), Type: "textarea", Hint: msg("One per line, such as MSH-5=ARCHIVE, or MSH-18=8859/1 for the character set.")})
+			input{Name: "constants", Label: msg("Fixed values"), Type: "textarea", Hint: hint})
 	}
 	if d.Kind == fax.KindWebhook || d.Kind == fax.KindHL7 {
 		hint = msg("It is stored encrypted and never shown again.")
-		inputs = append(inputs, input{Name: "key-pair", Label: msg("Client certificate and its key (PEM, optional)"), Type: "textarea", Hint: hint})
+		label := msg("Client certificate and its key (PEM, optional)")
+		inputs = append(inputs, input{Name: "key-pair", Label: label, Type: "textarea", Hint: hint})
 	}
 	if d.ClientCertificate != "" {
 		inputs = append(inputs, input{Name: "no-key-pair", Label: msg("Remove the stored client certificate"), Type: "checkbox"})

@@ -176,6 +176,9 @@ func (r *request) describeEntry(e fax.TimelineEntry) string {
 	} else if len(e.Filings) > 0 {
 		object = destinationNames(e.Filings)
 	}
+	if e.Action == fax.ActionFilingFailed && len(e.Filings) > 0 && e.Filings[0].Unsure {
+		return r.T("Not confirmed by %s", object)
+	}
 	if object == "" || texts[1] == "" {
 		return r.T(texts[0])
 	}

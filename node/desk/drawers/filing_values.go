@@ -54,7 +54,8 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 }
 
 // valuesFor returns the values of papers for one destination. Its lookup, if any, confirms and completes them.
-func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers []fax.Paper) (values [][]fax.FieldValue, refused fax.FieldErrors, err error) {
+func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers []fax.Paper) (
+	values [][]fax.FieldValue, refused fax.FieldErrors, err error) {
 	refuse := func(paper int, errs fax.FieldErrors) {
 		for _, e := range errs {
 			refused = append(refused, fax.FieldError{Paper: paper, Field: e.Field, Err: e.Err})

@@ -122,7 +122,8 @@ func (r Rules) checkFilingAddress(ctx context.Context, t, old fax.FilingDestinat
 }
 
 // addCredentials validates the URL of t, and sets its secret and header. It returns the secret if that is new.
-func (r Rules) addCredentials(t *ledger.FilingDestination, old ledger.FilingDestination, c fax.FilingDestinationChange) (secret string, err error) {
+func (r Rules) addCredentials(t *ledger.FilingDestination, old ledger.FilingDestination, c fax.FilingDestinationChange) (
+	secret string, err error) {
 	if r.cfg.Prepare == nil {
 		return "", fax.Errorf(fax.Unavailable, "this node is not configured to deliver events to external destinations such as webhooks")
 	}

@@ -23,7 +23,7 @@ const (
 // Acknowledgement is a receiver's verdict on a message.
 type Acknowledgement struct {
 	Code      string // MSA-1
-	Text      string // from the ERR segments, and for a refusal from MSA-3
+	Text      string // from MSA-3 and the ERR segments
 	controlID string
 }
 
@@ -99,13 +99,11 @@ func parseAcknowledgement(frame string) (ack Acknowledgement) {
 		fields := append(strings.Split(line, separator), make([]string, 8)...)
 		switch fields[0] {
 		case "MSA":
-			ack.Code, ack.controlID = fields[1], fields[2]
-			if !ack.Accepted() {
-				texts = append(texts, fields[3])
-			}
+			ack.Code, ack.controlID, texts = fields[1], fields[2], append(texts, fields[3])
 		case "ERR": // the message for users, the diagnosis, the code, or the only field before v2.5
 			if !ack.Accepted() || fields[4] != "I" { // the severity "information" is no warning
-				texts = append(texts, cmp.Or(fields[8], fields[7], fields[3], fields[1]), errorLocation(strings.Split(fields[2], declared[1:2])))
+				code := strings.Replace(fields[3], declared[1:2]+"HL70357", "", 1) // without the name of its table
+				texts = append(texts, cmp.Or(fields[8], fields[7], code, fields[1]), errorLocation(strings.Split(fields[2], declared[1:2])))
 			}
 		}
 	}

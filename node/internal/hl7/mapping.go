@@ -64,7 +64,7 @@ func (p position) reserved() bool {
 	return slices.Contains(fields[p.segment], p.field) || p.segment == "TXA" && p.field == 12 && p.component == 1
 }
 
-// mapping is what a destination puts into a message.
+// mapping holds the values and options that a destination sets in a message.
 type mapping struct {
 	values      map[position]string
 	messageType string // MSH-9
@@ -172,6 +172,9 @@ func Check(t, old fax.FilingDestination) error {
 	before, _ := mappingOf(old, nil)
 	if version := m.values[atVersion]; version != "" && version != before.values[atVersion] {
 		err = checkOption("MSH-12", version, versions)
+	}
+	if m.values[atVersion] == "2.6" { // it requires the message structure
+		err = cmp.Or(err, checkOption("MSH-9", m.messageType, messageTypes[:1]))
 	}
 	return cmp.Or(err, m.checkText(strings.Join(texts, "")))
 }

@@ -71,7 +71,7 @@ func (s *Source) fill(p fax.Paper, records []record) (refused string, err error)
 	return "", nil
 }
 
-// agrees reports whether text, unless it is empty, is what x has in a column.
+// agrees reports whether text is empty, or matches the value of x in a column.
 func (x record) agrees(column, text string) bool {
 	switch {
 	case text == "" || column == fax.ColumnNumber:

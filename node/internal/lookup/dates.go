@@ -37,7 +37,7 @@ func DateValue(f fax.FilingField, text string) (string, error) {
 	written, ok := typedDate(text)
 	switch {
 	case !ok || written.NoCentury:
-		return "", fax.Errorf(fax.Invalid, "enter a date with all digits of the year, such as 24.12.1950")
+		return "", fax.Errorf(fax.Invalid, "enter a date that exists, with all digits of the year, such as 24.12.1950")
 	case len(written.Days) > 1:
 		const form = "2 Jan 2006"
 		return "", fax.Errorf(fax.Invalid, "this can mean two days; enter %s or %s", written.Days[0].Format(form), written.Days[1].Format(form))

@@ -21,7 +21,10 @@ const (
 	maxSearchWords  = 8
 )
 
-var errMerged = fax.Errorf(fax.Invalid, "this record has been merged into another one; search by name")
+var (
+	errMerged  = fax.Errorf(fax.Invalid, "this record has been merged into another one; search by name")
+	errTooMany = fax.Errorf(fax.Invalid, "more than %d records match; type more of the name, or add the date of birth", maxMatches)
+)
 
 // Search returns the people who fit a number, or a name with an optional date of birth. It counts towards the
 // limit of the account, unless the records system does not respond.
@@ -54,7 +57,7 @@ func (s *Source) Search(ctx context.Context, account, text string) (found fax.Fo
 	}
 	switch {
 	case len(found.People) > maxMatches:
-		return fax.FoundPeople{}, fax.Errorf(fax.Invalid, "more than %d records match; type more of the name, or add the date of birth", maxMatches)
+		return fax.FoundPeople{}, errTooMany
 	case len(found.People) == 0 && merged && plan.name == "":
 		return found, errMerged
 	}

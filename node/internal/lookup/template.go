@@ -41,7 +41,8 @@ func parseTemplate(address string) (t template, err error) {
 	if err != nil {
 		return t, err
 	}
-	errBraces := fax.Errorf(fax.Invalid, "the query of the URL must have {number}, and may have {born} and {name}, each in a parameter of its own")
+	errBraces := fax.Errorf(fax.Invalid,
+		"the query of the URL must have {number}, and may have {born} and {name}, each in a parameter of its own")
 	for text := range strings.FieldsFuncSeq(u.RawQuery, func(r rune) bool { return r == '&' }) {
 		key, value, _ := strings.Cut(text, "=")
 		key, errKey := url.QueryUnescape(key)

@@ -130,6 +130,9 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 					switch {
 					case withTeam || filings[id] != "" && fax.KindOf(err) == fax.Conflict:
 						a.PrintLine("fax %s was not filed, and has returned to its team", terminal.Clean(filings[id]))
+						if err != nil {
+							fmt.Fprintf(a.Err, "not repeated: %s\n", terminal.Clean(err.Error()))
+						}
 					case err != nil:
 						return err
 					default:

@@ -115,7 +115,7 @@ func (a *app) printFilings(filings []fax.Filing, asJSON bool) error {
 		for _, v := range f.Fields {
 			values = append(values, v.Name+"="+v.Value)
 		}
-		rows = append(rows, []string{f.Fax, f.Destination, cli.Dash(strings.Join(values, ", ")), string(f.State), cli.Dash(f.Reason)})
+		rows = append(rows, []string{f.Fax, f.Destination, cli.Dash(strings.Join(values, ", ")), string(f.State), cli.Dash(f.Reason + f.Warning)})
 	}
 	return a.Table("No filings. Selected pages are filed under the ID of their own fax.", "FAX DESTINATION FIELDS STATE REASON", rows)
 }

@@ -4,15 +4,21 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/likeness"
 )
 
+const birthCaptions = `(?i:\b(?:born|(?:date of )?birth|d\.?[o0]\.?b|geb|geboren|geburtsdatum|née? le|naissance|nacid[oa]|nacimiento)\b|生年月日|\*)`
+
 var (
 	// nameStart matches two capitalized words, which tell "Re: Olga Winter" from "Re: Your request".
-	nameStart = regexp.MustCompile(`^\p{Lu}\S* \p{Lu}`)
+	nameStart    = regexp.MustCompile(`^\p{Lu}\S* \p{Lu}`)
+	birthCaption = regexp.MustCompile(birthCaptions)
 	// nameAndBirth matches a name in a sentence, as in "I saw Olga Winter (born 26.03.1942)". Its group is the name.
-	nameAndBirth = regexp.MustCompile(`(\p{Lu}[\pL'-]+,? \p{Lu}[\pL'-]+)[ ,(]+(?i:born|d\.?o\.?b|geb|geboren|née? le|nacid[oa])\b\D{0,8}\d`)
+	nameAndBirth = regexp.MustCompile(`(\p{Lu}[\pL'-]+,? \p{Lu}[\pL'-]+)[ ,(]+` + birthCaptions + `\D{0,8}\d`)
+	// insuredLabel matches the label of a person who may be the patient's parent or spouse.
+	insuredLabel = regexp.MustCompile(`(?i)^\W*(insured|versichert)`)
 
 	titles = strings.Fields("mr mrs ms miss dr prof herr herrn frau mme sr sra")
 	// otherFields holds the words with which a field after a name, or the heading of a table, starts.
@@ -39,7 +45,10 @@ func NameWords(text string) []string {
 
 // NamedPage is a page that says whom it concerns.
 type NamedPage struct {
-	Name  string   // as printed
+	Name string // as printed
+	// Labelled is set if a label presents the name as the subject of the page. Otherwise it may be a relative's.
+	Labelled bool
+
 	name  []string // its NameWords, without titles
 	words []string // those of the page
 }
@@ -47,37 +56,53 @@ type NamedPage struct {
 // Named returns the name in the text of one page: after a label such as "Patient:", or else before a date of birth.
 // ok is false if it has none.
 func (t Text) Named() (_ NamedPage, ok bool) {
-	var texts []string
+	var found []NamedPage
 	lines := strings.Split(string(t), string(lineEnd))
 	for _, cue := range previewCues {
 		at := slices.IndexFunc(lines, cue.MatchString)
 		switch {
 		case at < 0:
 		case !topicLabel.MatchString(lines[at]):
-			texts = append(texts, valueAfter(fieldLabel, lines[at:]))
+			found = append(found, NamedPage{Name: valueAfter(fieldLabel, lines[at:]), Labelled: !insuredLabel.MatchString(lines[at])})
 		case isAboutPerson(lines[at:]):
-			texts = append(texts, valueAfter(topicLabel, lines[at:]))
+			found = append(found, NamedPage{Name: valueAfter(topicLabel, lines[at:]), Labelled: true})
 		}
 	}
 	if m := nameAndBirth.FindStringSubmatch(strings.Join(lines, " ")); m != nil {
-		texts = append(texts, m[1])
+		found = append(found, NamedPage{Name: m[1]})
 	}
-	for _, text := range texts {
-		printed := leadingName(text)
-		name := slices.DeleteFunc(NameWords(printed), func(word string) bool { return slices.Contains(titles, word) })
-		if len(name) > 0 {
-			return NamedPage{printed, name, NameWords(string(t))}, true
+	for _, p := range found {
+		p.Name = leadingName(p.Name)
+		p.name = slices.DeleteFunc(NameWords(p.Name), func(word string) bool { return slices.Contains(titles, word) })
+		if len(p.name) > 0 && !isLowerCase(p.Name) {
+			p.words = NameWords(string(t))
+			return p, true
 		}
 	}
 	return NamedPage{}, false
+}
+
+// isLowerCase reports whether text is a finding rather than a name, as in "Patient: alert and oriented".
+func isLowerCase(text string) bool {
+	return text == strings.ToLower(text) && text != strings.ToUpper(text)
+}
+
+// BirthDates returns the dates in the text of one page that follow a caption such as "born". See Dates for thisYear.
+func (t Text) BirthDates(thisYear int) []WrittenDate {
+	const captionWords = 2
+	words := t.Words()
+	return slices.DeleteFunc(Dates(words, thisYear), func(d WrittenDate) bool {
+		return !birthCaption.MatchString(strings.Join(words[max(d.First-captionWords, 0):d.First+1], " "))
+	})
 }
 
 // isAboutPerson reports whether the subject that starts lines looks like a name, and has a title or a date beside it.
 // Capitals alone would also fit a subject in German, or in title case.
 func isAboutPerson(lines []string) bool {
 	subject := valueAfter(topicLabel, lines)
-	words := strings.Fields(strings.Join(lines[:min(len(lines), 2)], " "))
-	return nameStart.MatchString(subject) && (slices.Contains(titles, NameWords(subject)[0]) || len(Dates(words, 2000)) > 0)
+	near := strings.Join(lines[:min(len(lines), 2)], " ")
+	hasDate := birthCaption.MatchString(near) || len(Dates(strings.Fields(near), time.Now().Year())) > 0
+	return nameStart.MatchString(subject) && (hasDate || slices.Contains(titles, NameWords(subject)[0]))
 }
 
 // leadingName returns text up to the next field on its line.

@@ -3,6 +3,7 @@ package search
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestPagesNameDifferentPeople(t *testing.T) {
@@ -19,6 +20,8 @@ func TestPagesNameDifferentPeople(t *testing.T) {
 		"Patient: Olga Winter|Name: Dr Amir Haddad\rfor Olga Winter":           false,
 		"Patient: Olga Winter|I saw Robert Sutton\r(born 1.2.1950) today":      true,
 		"Betr.: Klaus Meyer, geb. 16. Februar 1985|Patient: Meyer, K. Seite 2": false,
+		"Patient: Klaus Meyer|RE: QUIGLEY, Nigel D.0.B. 98/09/1979":            true,
+		"Patient: Klaus Meyer|Patient: alert and oriented":                     false,
 		"Patient: Klaus Meyer|Name Vorname geb. am":                            false,
 		"Patient: Klaus Meyer|Betreff: Weiteres Vorgehen":                      false,
 		"Patient: Olga Winter|The findings continue here.":                     false,
@@ -46,5 +49,16 @@ func TestNameFitsPerson(t *testing.T) {
 		if got := named.Fits("Ward-Müller", "Amir Paul"); !ok || got != want {
 			t.Errorf("%q has the name %q, which fits: %t", text, named.Name, got)
 		}
+	}
+}
+
+func TestBirthDates(t *testing.T) {
+	const page = "Seen on 4.1.2027. Birth date 7 September 1951\rFischer, *13. Dezember 1975, geb. am 1.2.03; the stubborn cough of 5.6.2020"
+	var got []string
+	for _, d := range Text(page).BirthDates(2027) {
+		got = append(got, d.Days[0].Format(time.DateOnly))
+	}
+	if want := "1951-09-07 1975-12-13 2003-02-01"; strings.Join(got, " ") != want {
+		t.Errorf("got %q, want %s", got, want)
 	}
 }

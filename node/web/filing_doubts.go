@@ -3,12 +3,16 @@ package web
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
-// missedCuts describes, for each part that is filed, a page that seems to belong to somebody else.
+const maxDoubts = 5 // in one question
+
+// missedCuts describes the pages that seem to belong to somebody else than their part.
 func (r *request) missedCuts(p *filingPage) (doubts []string) {
 	reading := r.reading(p.ID)
 	values, people := map[string][]fax.FieldSuggestion{}, map[string]fax.FoundPeople{} // by destination
@@ -23,35 +27,46 @@ func (r *request) missedCuts(p *filingPage) (doubts []string) {
 				people[to], _ = r.visit.Candidates(r.Context(), p.ID, to, 0)
 			}
 		}
-		doubt := r.otherInput(part, values[to])
-		if part.Shown != nil {
-			doubt = cmp.Or(r.otherPerson(part, reading, people[to].People), doubt)
-		} else {
-			doubt = cmp.Or(r.otherName(part, reading), doubt)
+		if part.Shown == nil {
+			doubts = append(doubts, cmp.Or(r.otherName(part, reading), r.otherInput(part, values[to])))
+			continue
 		}
-		if doubt != "" {
-			doubts = append(doubts, doubt)
+		for _, page := range part.Pages {
+			doubts = append(doubts, r.otherPerson(part, page, textOf(reading, page), candidatesOn(people[to].People, page)))
 		}
+		doubts = append(doubts, r.otherInput(part, values[to]))
+	}
+	doubts = slices.DeleteFunc(doubts, func(doubt string) bool { return doubt == "" })
+	if len(doubts) > maxDoubts {
+		doubts = append(doubts[:maxDoubts], r.T("There are more such pages."))
 	}
 	return doubts
 }
 
-// otherPerson describes a page of the part that names somebody else than the chosen person: after a label, or as its only
-// candidates. Those may be relatives, if the label has the chosen person's name and not theirs.
-func (r *request) otherPerson(part *filingPart, reading *fax.Reading, candidates []fax.FoundPerson) string {
-	for _, page := range part.Pages {
-		label, labelled := textOf(reading, page).Named()
-		fits := func(p fax.FoundPerson) bool { return !labelled || label.Fits(p.Name, p.Given) }
-		listed := candidatesOn(candidates, page)
-		isListed := slices.ContainsFunc(listed, func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number })
-		name := label.Name
-		switch i := slices.IndexFunc(listed, fits); {
-		case i >= 0 && !isListed:
-			name = r.foundRow(listed[i]).Title
-		case fits(*part.Shown):
-			continue
+// otherPerson says why a page of the part may concern somebody else than the chosen person, or returns "". A name after
+// a label decides, because the page may also name relatives.
+func (r *request) otherPerson(part *filingPart, page int, text search.Text, candidates []fax.FoundPerson) string {
+	names := func(other string) string {
+		return r.T("Page %d names %s, but would be filed for %s.", page, other, part.People.Chosen.Title)
+	}
+	label, _ := text.Named()
+	fits := func(p fax.FoundPerson) bool { return !label.Labelled || label.Fits(p.Name, p.Given) }
+	isChosen := func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number }
+	i := slices.IndexFunc(candidates, fits)
+	switch {
+	case i >= 0 && !slices.ContainsFunc(candidates, isChosen):
+		return names(r.foundRow(candidates[i]).Title)
+	case !fits(*part.Shown):
+		return names(label.Name)
+	case label.Labelled || part.Shown.Born == "":
+		return ""
+	}
+	isTheirs := func(day time.Time) bool { return strings.HasPrefix(day.Format(time.DateOnly), part.Shown.Born) }
+	for _, born := range text.BirthDates(r.Now.Year()) {
+		if !slices.ContainsFunc(born.Days, isTheirs) {
+			printed := strings.Trim(strings.Join(text.Words()[born.First:born.Last+1], " "), "*(),.;")
+			return r.T("Page %d has the date of birth %s. Check that the page is about %s.", page, printed, part.People.Chosen.Title)
 		}
-		return r.T("Page %d names %s, but would be filed for %s.", page, name, part.People.Chosen.Title)
 	}
 	return ""
 }

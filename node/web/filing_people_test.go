@@ -122,6 +122,18 @@ func TestRelativeIsNotThePatient(t *testing.T) {
 	}
 }
 
+func TestOtherDateOfBirthIsAskedAbout(t *testing.T) {
+	c, b := filingDesk(t)
+	c.withLookup(t)
+	c.read(t, "I saw Grace Quinn, born 23.02.1974", "Last name Yardley / Birth date 7 September 1951", "Insured: Ada Quinn *1.2.1950")
+	form, token := b.filingForm("/fax/one/file"), personTokens(b.get("/fax/one/file").Body.String())[0]
+	form.Set(form.Get("part")+"=person", token)
+	form.Set(form.Get("part")+"=named", token)
+	page := b.post("/fax/one/file", form).Body.String()
+	got := regexp.MustCompile(`Page \d (has|names).*?\d{4}`).FindAllString(page, -1)
+	equal(t, got, []string{"Page 2 has the date of birth 7 September 1951", "Page 3 has the date of birth 1.2.1950"})
+}
+
 func TestLookupForms(t *testing.T) {
 	c, b := filingDeskFor(t, fax.Administrator)
 	c.withLookup(t)

@@ -95,6 +95,8 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.expect(`document.documentElement.scrollWidth`, "360")
 	w.look("people-phone")
 	down.Store(false)
+	b.open(b.script("location.pathname + location.search"))
+	w.awaitScript(b, `document.querySelectorAll(".people :checked").length`, "3") // also the one who was searched for
 	w.click("footer .main")
 	w.await("1000001 Letter 24;1000001 Report 21;1000002 Letter 23;1000003 Letter 22;", w.filed)
 }

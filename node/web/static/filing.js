@@ -18,9 +18,9 @@ function reveal(input) {
 }
 
 // What the user has entered survives a reload. The name of an input has the key of its part, so it stays with its pages.
-const kept = keptInput("filing");
+const kept = keptInput("filing"), owner = `${document.body.dataset.me} ${form.dataset.fax}`;
 /** @type {Record<string, string>} */
-const entered = kept?.fax === form.dataset.fax ? kept.values : {};
+const entered = kept?.owner === owner ? kept.values : {};
 
 /** @param {HTMLElement} where */
 function restoreEntered(where) {
@@ -72,7 +72,7 @@ async function search(part) {
   const found = one(`[id="${part.id}"] .people`, new DOMParser().parseFromString(await response.text(), "text/html"));
   if (!found || form.ariaBusy || latestSearch.get(part) !== fields) return;
   one(".people", part).replaceWith(found);
-  delete entered[part.id + "=person"];
+  restoreEntered(found);
   namePeople();
   if (box.value === text && one(".find :focus", part)) reveal("searched" in found.dataset || !text ? personInput(part) : box);
 }
@@ -155,7 +155,14 @@ const setBusy = (/** @type {boolean} */ busy) => {
   all("#sheets, #parts").forEach(region => { region.inert = busy; });
 };
 
-const startSearch = (/** @type {HTMLElement} */ part) => search(part).catch(error => { one(".people .error", part).textContent = error.message; });
+/**
+ * startSearch takes the part's choice back, unless it repeats the search that led to it.
+ * @param {HTMLElement} part
+ */
+function startSearch(part, isRepeat = false) {
+  if (!isRepeat) personChanged(searchBox(part));
+  search(part).catch(error => { one(".people .error", part).textContent = error.message; });
+}
 
 form.addEventListener("submit", (/** @type {SubmitEvent} */ e) => {
   e.preventDefault();
@@ -209,7 +216,7 @@ function changed(input) {
     document.getElementById(input.id + "-error")?.replaceChildren();
   }
   entered[input.name] = input.value;
-  keepInput({ fax: form.dataset.fax, values: entered }, "filing");
+  keepInput({ owner, values: entered }, "filing");
 }
 form.addEventListener("input", (/** @type {{ target: HTMLInputElement }} */ { target }) => { if (target !== large) changed(target); });
 
@@ -282,6 +289,9 @@ async function poll() {
 setTimeout(poll, pollInterval);
 
 namePeople();
+for (const part of all("fieldset").filter(lacksPerson)) {
+  if (entered[part.id + "=person"] && searchBox(part).value) startSearch(part, true);
+}
 const firstPart = one("fieldset"), firstDestination = one("fieldset > select");
 const first = firstDestination?.value === "" ? firstDestination : firstPart && firstInput(firstPart);
 if (first && !one(":focus")) reveal(first);

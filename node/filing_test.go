@@ -213,7 +213,7 @@ func TestFilingIsAnnounced(t *testing.T) {
 		c := w.newFilingClerk(to)
 		to.FilingDestination, to.Replace, to.NewSecret = must(c.FilingDestinations(t.Context()))(t)[0], true, true
 		must(c.PutFilingDestination(testContext(t), to))(t)
-		hook := fax.Destination{Name: "index", Kind: fax.KindWebhook, Address: receiver.URL, Events: []fax.EventKind{fax.EventChanged}}
+		hook := fax.Destination{Name: "index", Kind: fax.KindWebhook, Address: receiver.URL, Events: []fax.EventKind{fax.EventFiling}}
 		must(w.login("north", "admin").AddDestination(testContext(t), hook))(t)
 		c.file(1, "Good")
 		c.file(2, "Bad")

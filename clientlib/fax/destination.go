@@ -61,7 +61,7 @@ const (
 // ToldOutside lists the event kinds that a destination can subscribe to.
 var ToldOutside = []EventKind{EventQueued, EventDialing, EventPage, EventSent, EventRetry, EventHeld, EventFailed, EventCancelled,
 	EventReceived, EventAssigned, EventAnswered, EventText, EventWithdrawn, EventComment, EventDeleted, EventAlarm, EventAlarmEnded,
-	EventChanged}
+	EventChanged, EventFiling}
 
 // DefaultEvents returns the events of a new webhook for which none were chosen. One for callback URLs gets every outcome.
 func DefaultEvents(callbacks bool) []EventKind {

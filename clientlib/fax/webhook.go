@@ -34,7 +34,7 @@ type WebhookData struct {
 	Outgoing *Job `json:"outgoing,omitempty"`
 	// Received is the received fax at the time of the request, unless it has been deleted.
 	Received *ReceivedFax `json:"received,omitempty"`
-	// Filings holds the filings of Received, oldest first, if the reason is "filing".
+	// Filings holds the filings of Received, oldest first, for the event "filing".
 	Filings []Filing `json:"filings,omitempty"`
 	// Deleted replaces Outgoing once the fax has been deleted, for a webhook that subscribes to "changed".
 	Deleted *DeletedJob `json:"deleted,omitempty"`
@@ -46,6 +46,9 @@ type DeletedJob struct {
 	Number string  `msgpack:"n" json:"number"`                     // as typed
 	Resent *Resent `msgpack:"r,omitempty" json:"resent,omitempty"` // also follows a resend that ends after the deletion
 }
+
+// EventFiling goes only to destinations, when a Filing was delivered, has failed or was cancelled. Its Text is the ID of that.
+const EventFiling EventKind = "filing"
 
 // EventChanged goes only to destinations. Its Text is a ChangeReason.
 const EventChanged EventKind = "changed"
@@ -64,7 +67,6 @@ const (
 	ChangedJunk     ChangeReason = "junk"
 	ChangedTrash    ChangeReason = "trash"
 	ChangedReopened ChangeReason = "reopened"
-	ChangedFiling   ChangeReason = "filing" // a Filing was delivered, has failed or was cancelled
 	ChangedResend   ChangeReason = "resend" // Job.Resent
 	ChangedHold     ChangeReason = "hold"   // the job was held or resumed
 )

@@ -64,8 +64,6 @@ func (d *delta) announceChanges(before *delta, id string) {
 	announce(fax.ChangedLabels, f.DepBorn, !slices.Equal(f.Labels, old.Labels))
 	announce(fax.ChangedRotation, f.DepBorn, !slices.Equal(f.Rotation, old.Rotation))
 	announce(fax.ChangedText, f.DepBorn, f.Imported == "" && before.textPending(id) && !d.textPending(id))
-	hasEnded := func(r filingRecord) bool { return !r.pending() && r.State != orZero(old.filing(r.ID)).State }
-	announce(fax.ChangedFiling, f.DepBorn, slices.ContainsFunc(f.Filings, hasEnded) && d.usesRevision9())
 	for i, tray := range trays {
 		var moved []uint64
 		for _, o := range filter(f.recipients(), owner.isDepartment) {

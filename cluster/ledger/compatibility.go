@@ -206,7 +206,10 @@ func neededFor(c Command) int {
 		need(revision2Stations, c.Stranger != nil)
 		need(revision2Uncertainty, c.Missed != "")
 		need(Revision3, len(c.Rejected) > 0 || c.Stranger != nil && c.Stranger.Repeat > 0)
+	case EditDestination:
+		need(Revision9, slices.Contains(c.Events, fax.EventFiling))
 	case PutDestination:
+		need(Revision9, slices.Contains(c.Destination.Events, fax.EventFiling))
 		need(revision3Alarms, slices.ContainsFunc(c.Destination.Events, fax.EventKind.AboutAlarm))
 		need(revision3Integration, c.Destination.Callbacks)
 		need(Revision6, c.Destination.Department != "")

@@ -128,7 +128,7 @@ func (d *delta) delivery(id string) (*storedDelivery, error) {
 // id as the cluster does later, so the id depends on neither the queue nor the routing rule.
 func deliveryID(t fax.Target, e fax.Event) string {
 	alarm, kind := e.Alarm.AlarmSource, string(e.Kind)
-	if e.Kind == fax.EventChanged { // one command may have several reasons
+	if e.Kind == fax.EventChanged || e.Kind == fax.EventFiling { // one command may have several reasons, or end several filings
 		kind += " " + e.Text
 	}
 	return hashedID(fmt.Sprintf("%q %v %d %d", []string{t.Kind, t.Address, fax.Fold(t.Department), t.Node,

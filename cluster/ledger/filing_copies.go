@@ -18,22 +18,51 @@ func (d *delta) filingOf(f *receivedRecord, x filedPages) (*receivedRecord, *fil
 	return nil, nil
 }
 
-// straysElsewhere returns the unconfirmed copies of some pages of the batch of f in other destinations, unless the
-// fields that they share with values show the same person. Filing the pages ends the task that warns of those copies.
-func (d *delta) straysElsewhere(f *receivedRecord, pages []int, destination string, values []fax.FieldValue) []filedPages {
+// identifiers returns the values of r that may identify a person: those of the fields that are no choice or date.
+func identifiers(r fax.Filing, fields []fax.FilingField) []fax.FieldValue {
+	return filter(r.Fields, func(v fax.FieldValue) bool {
+		identifies := func(f fax.FilingField) bool { return f.Name == v.Name && f.Date == "" && len(f.Choices) == 0 }
+		return v.Value != "" && (fields == nil || slices.ContainsFunc(fields, identifies))
+	})
+}
+
+// otherIdentity returns the first identifier of r unless values has it too, or else "".
+func (d *delta) otherIdentity(r *filingRecord, values []fax.FieldValue) string {
+	t, _ := d.filingDestination(orZero(r).Destination) // it may have been removed
+	own := identifiers(orZero(r).Filing, orZero(t).Fields)
+	if len(own) == 0 || slices.ContainsFunc(values, func(v fax.FieldValue) bool { return v.Value == own[0].Value }) {
+		return ""
+	}
+	return own[0].Value
+}
+
+// straysElsewhere returns the copies of some pages of the batch of f that other destinations have under another identity
+// than values, and that a new filing would correct: those that are unconfirmed, have themselves corrected a copy in this
+// destination, or share their identity with one of the earlier copies in it.
+func (d *delta) straysElsewhere(f *receivedRecord, pages []int, destination string, values []fax.FieldValue,
+	earlier []filedPages) []filedPages {
+	var corrected []string
+	for _, x := range earlier {
+		_, r := d.filingOf(f, x)
+		corrected = append(corrected, d.otherIdentity(r, values))
+	}
 	return filter(d.batchOf(f).filedAmong(pages), func(x filedPages) bool {
 		source, r := d.filingOf(f, x)
-		if x.sure() || x.Destination == destination || r == nil || !d.usesRevision9() {
+		identity := d.otherIdentity(r, values)
+		if x.Destination == destination || identity == "" || !d.usesRevision9() {
 			return false
 		}
 		settles := func(later filingRecord) bool { return later.Document == r.Document && later.counts() }
-		shared := filter(r.Fields, func(v fax.FieldValue) bool {
-			return slices.ContainsFunc(values, func(own fax.FieldValue) bool { return fax.Fold(own.Name) == fax.Fold(v.Name) })
-		})
-		differs := len(shared) == 0 || slices.ContainsFunc(shared, func(v fax.FieldValue) bool {
-			return !slices.ContainsFunc(values, func(own fax.FieldValue) bool { return own.Value == v.Value })
-		})
-		return differs && !slices.ContainsFunc(source.Filings, settles)
+		return !slices.ContainsFunc(source.Filings, settles) || slices.Contains(r.SurplusIn, destination) || slices.Contains(corrected, identity)
+	})
+}
+
+// isSuperseded reports whether the destination of r has or may have another filing of the pages of f, or another
+// destination a later one.
+func (d *delta) isSuperseded(f *receivedRecord, r filingRecord) bool {
+	return slices.ContainsFunc(d.batchOf(f).filedAmong(f.inBatch(f.pageNumbers())), func(x filedPages) bool {
+		_, other := d.filingOf(f, x)
+		return x.Filing != r.ID && (x.Destination == r.Destination || other == nil || other.At > r.At)
 	})
 }
 
@@ -59,7 +88,8 @@ func (d *delta) nameCopies(filing *fax.Filing, f *receivedRecord, earlier []file
 		}
 	}
 	for _, r := range newest {
-		filing.SurplusFields = append(filing.SurplusFields, r.Fields...)
+		isNew := func(v fax.FieldValue) bool { return !slices.Contains(filing.SurplusFields, v) }
+		filing.SurplusFields = append(filing.SurplusFields, filter(r.Fields, isNew)...)
 	}
 	if slices.Equal(filing.SurplusIn, []string{filing.Destination}) {
 		filing.SurplusIn = nil

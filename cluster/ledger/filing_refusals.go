@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -115,22 +116,22 @@ func (l *Ledger) RefusingDestinations() ([]RefusingDestination, error) {
 }
 
 // sharedReason returns the words that the reasons of all filings have, with an ellipsis for the others. An alarm outlives
-// the faxes, so the result is empty if those words may concern one person: if the papers agree in their first field that
-// is no choice or date, or if the words repeat a value of such a field.
+// the faxes, so the result is empty if those words may concern one person: if the papers agree in their first identifier
+// or in one with a pattern, or if the words repeat an identifier.
 func sharedReason(refused []fax.Filing, fields []fax.FilingField) string {
-	fields = filter(fields, func(f fax.FilingField) bool { return f.Date == "" && len(f.Choices) == 0 })
-	identities, values, reasons := map[string]bool{}, []string{}, [][]string{}
+	var values []string
+	var reasons [][]string
+	papers := map[fax.FieldValue]int{}
 	for _, r := range refused {
-		own := filter(r.Fields, func(v fax.FieldValue) bool {
-			return slices.ContainsFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name })
-		})
-		identity := r.Fax
-		for _, v := range slices.Backward(own) {
-			identity, values = v.Value, append(values, plainWords(v.Value)...)
+		for i, v := range identifiers(r, fields) {
+			if i == 0 || slices.ContainsFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name && f.Pattern != "" }) {
+				papers[v]++
+			}
+			values = append(values, plainWords(v.Value)...)
 		}
-		identities[identity], reasons = true, append(reasons, strings.Fields(r.Reason))
+		reasons = append(reasons, strings.Fields(r.Reason))
 	}
-	if len(identities) < 2 {
+	if len(refused) < 2 || slices.Contains(slices.Collect(maps.Values(papers)), len(refused)) {
 		return ""
 	}
 	var shared []string

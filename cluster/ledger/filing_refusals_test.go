@@ -8,17 +8,17 @@ import (
 )
 
 func TestSharedReasonNamesNoPatient(t *testing.T) {
-	fields := []fax.FilingField{{Name: "Patient"}, {Name: "Kind"}}
+	fields := []fax.FilingField{{Name: "Kind"}, {Name: "Patient", Pattern: "[0-9]"}}
 	for refusals, want := range map[string]string{ // each starts with the patient and the kind
-		"1aDatabase unavailable (HL7 AR)|2aDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
-		"1aNo patient Ada Lowe (404)|1aNo patient Ada Lowe (404)|2aNo patient Li (404)": "No patient … (404)",
+		"1aDatabase unavailable (HL7 AR)|2bDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
+		"1aNo patient Ada Lowe (404)|1aNo patient Ada Lowe (404)|2bNo patient Li (404)": "No patient … (404)",
 		"1aAda Lowe has left|1bAda Lowe has left":                                       "",
-		"1aNo room for A. (404)|2aNo room for A. (404)":                                 "",
+		"1aNo room for A. (404)|2bNo room for A. (404)":                                 "",
 		"1aAda Lowe has left": "",
 	} {
 		var refused []fax.Filing
 		for text := range strings.SplitSeq(refusals, "|") {
-			values := []fax.FieldValue{{Name: "Patient", Value: text[:1]}, {Name: "Kind", Value: text[1:2]}}
+			values := []fax.FieldValue{{Name: "Kind", Value: text[1:2]}, {Name: "Patient", Value: text[:1]}}
 			refused = append(refused, fax.Filing{Fields: values, Reason: text[2:]})
 		}
 		if got := sharedReason(refused, fields); got != want {

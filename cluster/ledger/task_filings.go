@@ -99,6 +99,7 @@ func (d *delta) endFiling(e fax.Delivery, s stamp, underWay bool) {
 		v.confirmFiling(*r, s)
 	}
 	d.log(refReceived+f.ID, entry)
+	d.notifyDestinations(fax.Event{Kind: fax.EventFiling, Fax: f.ID, Node: s.node, At: s.at, Text: r.ID}, f.DepBorn)
 }
 
 // mayHaveArrived reports whether the destination may have the document of r without having confirmed it: from an
@@ -186,10 +187,8 @@ func (d *delta) repeatFiling(e fax.Delivery, s stamp) error {
 	}
 	v := d.viewOfFiling(*f.filing(e.ID))
 	r, entries := v.f.filing(e.ID), d.timelineOf(refReceived+f.ID).Entries
-	isOther := func(x filedPages) bool { return x.Destination == r.Destination && x.Filing != r.ID }
 	returned := filter(v.turns, func(t turnMark) bool { return t.Turn.Reason == fax.TurnReturned && t.Turn.At == e.Ended })
-	if len(returned) == 0 || entries[len(entries)-1].Filing != r.ID ||
-		slices.ContainsFunc(d.batchOf(f).filedAmong(f.inBatch(f.pageNumbers())), isOther) {
+	if len(returned) == 0 || entries[len(entries)-1].Filing != r.ID || d.isSuperseded(f, *r) {
 		return fax.Errorf(fax.Conflict, "somebody has worked on this fax since it returned, so only its team can file it again")
 	}
 	for _, t := range returned {

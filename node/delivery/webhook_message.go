@@ -20,7 +20,7 @@ func messageOf(a Attempt) (fax.WebhookMessage, error) {
 			data.Received, err = unlessDeleted(a.Received())
 		}
 	}
-	if data.Reason == fax.ChangedFiling && data.Received != nil && a.Filings != nil {
+	if e.Kind == fax.EventFiling && data.Received != nil && a.Filings != nil {
 		data.Filings, err = a.Filings()
 	}
 	data.Deleted = a.Deleted

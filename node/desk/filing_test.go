@@ -201,8 +201,10 @@ func TestFilingStories(t *testing.T) {
 		{sent + ", records refuses, cli other comment, records repeated !conflict", unclaimed},
 		{sent + ", other note+, records refuses, records repeated !conflict", unclaimed},
 		{sent + " 2, records refuses, other file billing 1, records repeated, records part", waiting},
+		{sent + " 2, records refuses, other file billing corrected, records repeated !conflict", waiting},
 
 		// Doubt
+		{sent + ", records expires, clerk file billing corrected anyway, billing confirms, " + sent + " !duplicate", unclaimed},
 		{sent + ", records holds, clerk cancel-filing, " + sent + " corrected, records confirms", ""},
 		{sent + ", records silent, records holds, clerk cancel-filing, " + sent + " corrected !duplicate", unclaimed},
 		{sent + ", records silent, records refuses, clerk file billing, billing confirms", ""},
@@ -390,6 +392,7 @@ func TestTaskNamesTheCopyOfOtherPages(t *testing.T) {
 	for story, want := range map[string]string{
 		"clerk file records, records expires, clerk file records corrected anyway -1":                  "[] [{Patient 1234567}]",
 		"clerk file records 2, records expires, clerk file billing corrected anyway":                   "[records] [{Patient 1234567}]",
+		"clerk file billing, clerk file records, records expires, clerk file records corrected anyway": "[records billing] [{Patient 1234567}]",
 		"clerk file records 2, records confirms, clerk send tech, clerk file records corrected anyway": "[] []", // tech lacks the part
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -64,14 +64,16 @@ func (r *request) valuesText(destination string, values []fax.FieldValue) string
 	return strings.Join(texts, " · ")
 }
 
-// unrepeatedFailure returns the newest failed filing that is the last one to its destination, or the zero value.
+// unrepeatedFailure returns the newest failed filing that no later one has repeated or corrected, or the zero value.
 func unrepeatedFailure(filings []fax.Filing) fax.Filing {
 	repeated := map[string]bool{}
 	for _, f := range slices.Backward(filings) {
 		if undelivered(f) && !repeated[f.Destination] {
 			return f
 		}
-		repeated[f.Destination] = true
+		for _, name := range append([]string{f.Destination}, f.SurplusIn...) {
+			repeated[name] = true
+		}
 	}
 	return fax.Filing{}
 }

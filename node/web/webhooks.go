@@ -149,6 +149,7 @@ var eventNames = map[fax.EventKind]string{
 	fax.EventAnswered:    msg("answered#event"),
 	fax.EventText:        msg("text#event"),
 	fax.EventChanged:     msg("changed#event"),
+	fax.EventFiling:      msg("filing#event"),
 	fax.EventWithdrawn:   msg("withdrawn#event"),
 	fax.EventComment:     msg("comment#event"),
 	fax.EventDeleted:     msg("deleted#event"),

@@ -38,6 +38,11 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		if err := cmp.Or(fax.CheckEvents(t.Events), checkCA(t.CA)); err != nil {
 			return err
 		}
+		if slices.Contains(t.Events, fax.EventFiling) { // after this kind of error, a client that wants all events omits the new one
+			if err := r.Ledger.Require(ledger.Revision9, fax.Unsupported); err != nil {
+				return err
+			}
+		}
 		if t.Callbacks && t.Department != "" {
 			return fax.Errorf(fax.Invalid, "a webhook for callback URLs cannot be limited to a department")
 		}

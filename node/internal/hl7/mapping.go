@@ -174,7 +174,7 @@ func Check(t, old fax.FilingDestination) error {
 		err = checkOption("MSH-12", version, versions)
 	}
 	if m.values[atVersion] == "2.6" { // it requires the message structure
-		err = cmp.Or(err, checkOption("MSH-9", m.messageType, messageTypes[:1]))
+		err = cmp.Or(err, checkOption("MSH-9 (2.6)", m.messageType, messageTypes[:1]))
 	}
 	return cmp.Or(err, m.checkText(strings.Join(texts, "")))
 }

@@ -60,7 +60,7 @@ func (a *app) addDestinationFlags(cmd *cobra.Command, d *fax.FilingDestinationCh
 	f.StringVar(&d.FileName, "file-name", "", "name of the PDF, with {day}, {date}, {id}, {FIELD} and for a folder / (default: all fields and the ID)")
 	f.BoolVar(&d.Sidecar, "sidecar", false, "folder: also write the fields to a JSON file")
 	f.BoolVar(&d.TLS, "tls", false, "hl7: connect with TLS")
-	f.StringArrayVar(&d.Constants, "constant", nil, "hl7: a value of every message, such as MSH-5=ARCHIVE; repeatable")
+	f.StringArrayVar(&d.Constants, "constant", nil, "hl7: a value of every message, such as MSH-5=ARCHIVE; repeat it to give all of them")
 	f.Func("ca-file", "webhook, hl7: PEM `file` with the certificate of a private CA", readInto(&d.CA))
 	f.Func("client-cert-file", "webhook, hl7: PEM `file` with a client certificate and its private key", func(path string) error {
 		d.ClientKeyPair = new("")

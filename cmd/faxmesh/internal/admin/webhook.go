@@ -243,8 +243,9 @@ var newerEvents = []struct {
 	is   func(fax.EventKind) bool
 	lost string // these events and the newer ones
 }{
-	{func(k fax.EventKind) bool { return k == fax.EventChanged }, "changes"},
-	{func(k fax.EventKind) bool { return k == fax.EventText }, "changes and text events"},
-	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers, changes and text events"},
-	{fax.EventKind.AboutAlarm, "alarms, answers, changes and text events"},
+	{func(k fax.EventKind) bool { return k == fax.EventFiling }, "filing events"},
+	{func(k fax.EventKind) bool { return k == fax.EventChanged }, "changes and filing events"},
+	{func(k fax.EventKind) bool { return k == fax.EventText }, "changes, filing and text events"},
+	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers, changes, filing and text events"},
+	{fax.EventKind.AboutAlarm, "alarms, answers, changes, filing and text events"},
 }

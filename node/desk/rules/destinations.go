@@ -24,6 +24,16 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 	return r.Ledger.Destinations()
 }
 
+// checkEvents checks the events of a destination.
+func (r Rules) checkEvents(events []fax.EventKind) error {
+	err := fax.CheckEvents(events)
+	if err != nil || !slices.Contains(events, fax.EventFiling) {
+		return err
+	}
+	// After this kind of error, a client that wants all events omits the new one.
+	return r.Ledger.Require(ledger.Revision9, fax.Unsupported)
+}
+
 // AddDestination adds a destination and returns its secret, which is never shown again.
 // One for callback URLs may omit its events.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
@@ -35,13 +45,8 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 	}
 	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := cmp.Or(fax.CheckEvents(t.Events), checkCA(t.CA)); err != nil {
+		if err := cmp.Or(r.checkEvents(t.Events), checkCA(t.CA)); err != nil {
 			return err
-		}
-		if slices.Contains(t.Events, fax.EventFiling) { // after this kind of error, a client that wants all events omits the new one
-			if err := r.Ledger.Require(ledger.Revision9, fax.Unsupported); err != nil {
-				return err
-			}
 		}
 		if t.Callbacks && t.Department != "" {
 			return fax.Errorf(fax.Invalid, "a webhook for callback URLs cannot be limited to a department")

@@ -55,16 +55,11 @@ also include held, cancelled and changed.`,
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				secret, err := c.AddDestination(cmd.Context(), t)
-				for _, newer := range newerEvents {
-					if kind := fax.KindOf(err); implied && err != nil && (kind == fax.Invalid || kind == fax.Unsupported) {
-						t.Events = slices.DeleteFunc(slices.Clone(t.Events), newer.is)
-						if secret, err = c.AddDestination(cmd.Context(), t); err == nil {
-							a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; "+
-								"add them with webhook set after the upgrade", newer.lost))
-						}
-					}
-				}
+				var secret string
+				err := a.subscribe(&t.Events, implied, func() (err error) {
+					secret, err = c.AddDestination(cmd.Context(), t)
+					return err
+				})
 				if err != nil {
 					return err
 				}
@@ -248,4 +243,23 @@ var newerEvents = []struct {
 	{func(k fax.EventKind) bool { return k == fax.EventText }, "changes, filing and text events"},
 	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers, changes, filing and text events"},
 	{fax.EventKind.AboutAlarm, "alarms, answers, changes, filing and text events"},
+}
+
+// subscribe calls request, which sends the events. If they are implied and not named one by one,
+// it removes those that an older node rejects, calls request again and warns.
+func (a *app) subscribe(events *[]fax.EventKind, implied bool, request func() error) error {
+	err := request()
+	for _, newer := range newerEvents {
+		kind := fax.KindOf(err)
+		if !implied || err == nil || kind != fax.Invalid && kind != fax.Unsupported {
+			break
+		}
+		*events = slices.DeleteFunc(slices.Clone(*events), newer.is)
+		err = request()
+		if err == nil {
+			a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; "+
+				"add them with webhook set after the upgrade", newer.lost))
+		}
+	}
+	return err
 }

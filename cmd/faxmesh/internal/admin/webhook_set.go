@@ -58,7 +58,9 @@ those at once. If it has an authorization header, another host needs --header-fi
 				}
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				err := c.EditDestination(cmd.Context(), args[0], e)
+				err := a.subscribe(&e.Events, slices.Equal(events, []string{"all"}), func() error {
+					return c.EditDestination(cmd.Context(), args[0], e)
+				})
 				if err == nil {
 					a.PrintLine("changed webhook %s", terminal.Clean(args[0]))
 				}

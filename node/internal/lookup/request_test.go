@@ -17,7 +17,7 @@ func TestFailureRaisesAlarmWithoutTheQuery(t *testing.T) {
 	t.Parallel()
 	for want, handler := range map[string]http.HandlerFunc{
 		"returned 500 Internal Server Error": func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.RawQuery, 500) },
-		"returned 302 Found":                 func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/login", 302) },
+		"returned 302 Found":                 func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/login", http.StatusFound) },
 		"cannot be reached":                  func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
 		"no response in time":                func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
 		"neither a FHIR Bundle":              respondWith("<html>Sign in"),

@@ -18,9 +18,9 @@ function reveal(input) {
 }
 
 // What the user has entered survives a reload. The name of an input has the key of its part, so it stays with its pages.
-const kept = keptInput("filing"), owner = `${document.body.dataset.me} ${form.dataset.fax}`;
+const kept = keptInput("filing");
 /** @type {Record<string, string>} */
-const entered = kept?.owner === owner ? kept.values : {};
+const entered = kept?.fax === form.dataset.fax ? kept.values : {};
 
 /** @param {HTMLElement} where */
 function restoreEntered(where) {
@@ -71,10 +71,11 @@ async function search(part) {
   if (!response.ok) throw new Error(await response.text());
   const found = one(`[id="${part.id}"] .people`, new DOMParser().parseFromString(await response.text(), "text/html"));
   if (!found || form.ariaBusy || latestSearch.get(part) !== fields) return;
+  const focused = one(":is(.people, .find) :focus", part);
   one(".people", part).replaceWith(found);
   restoreEntered(found);
   namePeople();
-  if (box.value === text && one(".find :focus", part)) reveal("searched" in found.dataset || !text ? personInput(part) : box);
+  if (box.value === text && focused) reveal("searched" in found.dataset || !text ? personInput(part) : box);
 }
 
 // Parts are kept by their key, so that their input returns when a cut is taken back.
@@ -216,7 +217,7 @@ function changed(input) {
     document.getElementById(input.id + "-error")?.replaceChildren();
   }
   entered[input.name] = input.value;
-  keepInput({ owner, values: entered }, "filing");
+  keepInput({ me: document.body.dataset.me, fax: form.dataset.fax, values: entered }, "filing");
 }
 form.addEventListener("input", (/** @type {{ target: HTMLInputElement }} */ { target }) => { if (target !== large) changed(target); });
 

@@ -23,7 +23,7 @@ addEventListener("submit", e => {
 
 // An unsent comment is there again when its fax is shown.
 const me = document.body.dataset.me, drafts = () => keptInput("comments")?.drafts ?? {};
-if (me && keptInput("comments")?.me !== me) discardInput("comments");
+for (const key of ["comments", "filing"]) if (me && keptInput(key)?.me !== me) discardInput(key);
 
 const storeDrafts = more => keepInput({ me, drafts: { ...drafts(), ...more } }, "comments");
 

@@ -103,7 +103,8 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 		content := fmt.Sprintf("%d %q %d", pages, p.Fields, len(filter(earlier, filedPages.sure)))
 		document := derivedID(cmp.Or(f.Batch, f.ID), r.Name, content)
 		earlier = filter(earlier, func(x filedPages) bool { return x.Unsure != document }) // the receiver can recognize that one
-		earlier = append(earlier, d.straysElsewhere(f, pages, r.Name, p.Fields, earlier)...)
+		next := filingRecord{Filing: fax.Filing{Destination: r.Name, Fields: p.Fields}}
+		earlier = append(earlier, d.straysElsewhere(f, pages, next)...)
 		if len(earlier) > 0 && !c.Confirm {
 			return nil, fax.Errorf(fax.Duplicate,
 				"%s has already sent some of these pages to %s; if you file them again, the fax stays open for removing the first copy",

@@ -18,42 +18,57 @@ func (d *delta) filingOf(f *receivedRecord, x filedPages) (*receivedRecord, *fil
 	return nil, nil
 }
 
-// identifiers returns the values of r that may identify a person: those of the fields that are no choice or date.
-func identifiers(r fax.Filing, fields []fax.FilingField) []fax.FieldValue {
-	return filter(r.Fields, func(v fax.FieldValue) bool {
-		identifies := func(f fax.FilingField) bool { return f.Name == v.Name && f.Date == "" && len(f.Choices) == 0 }
-		return v.Value != "" && (fields == nil || slices.ContainsFunc(fields, identifies))
-	})
+// freeValues returns the values of r that may identify a person: those of the fields that are no choice or date. Those with a
+// pattern come first. If the destination was removed, there are no fields, and all values count.
+func freeValues(r fax.Filing, fields []fax.FilingField) []fax.FieldValue {
+	var patterned, others []fax.FieldValue
+	for _, v := range r.Fields {
+		i := slices.IndexFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name })
+		switch {
+		case v.Value == "" || i >= 0 && (fields[i].Date != "" || len(fields[i].Choices) > 0):
+		case i >= 0 && fields[i].Pattern != "":
+			patterned = append(patterned, v)
+		default:
+			others = append(others, v)
+		}
+	}
+	return append(patterned, others...)
 }
 
-// otherIdentity returns the first identifier of r unless values has it too, or else "".
-func (d *delta) otherIdentity(r *filingRecord, values []fax.FieldValue) string {
-	t, _ := d.filingDestination(orZero(r).Destination) // it may have been removed
-	own := identifiers(orZero(r).Filing, orZero(t).Fields)
-	if len(own) == 0 || slices.ContainsFunc(values, func(v fax.FieldValue) bool { return v.Value == own[0].Value }) {
+// identityOf returns the value that stands for the person of a filing, or "". r may be nil.
+func (d *delta) identityOf(r *filingRecord) string {
+	t, _ := d.filingDestination(orZero(r).Destination)
+	values := freeValues(orZero(r).Filing, orZero(t).Fields)
+	if len(values) == 0 {
 		return ""
 	}
-	return own[0].Value
+	return values[0].Value
 }
 
-// straysElsewhere returns the copies of some pages of the batch of f that other destinations have under another identity
-// than values, and that a new filing would correct: those that are unconfirmed, have themselves corrected a copy in this
-// destination, or share their identity with one of the earlier copies in it.
-func (d *delta) straysElsewhere(f *receivedRecord, pages []int, destination string, values []fax.FieldValue,
-	earlier []filedPages) []filedPages {
+func hasValue(values []fax.FieldValue, value string) bool {
+	return slices.ContainsFunc(values, func(v fax.FieldValue) bool { return v.Value == value })
+}
+
+// straysElsewhere returns the copies in other destinations that a new filing of some pages of the batch of f corrects.
+// Destinations may number people differently, so another identity alone is no sign of that. The copy must also share it
+// with one that is unconfirmed or in the same destination, or be a correction that the new filing takes back.
+func (d *delta) straysElsewhere(f *receivedRecord, pages []int, next filingRecord) []filedPages {
+	copies := d.batchOf(f).filedAmong(pages)
 	var corrected []string
-	for _, x := range earlier {
-		_, r := d.filingOf(f, x)
-		corrected = append(corrected, d.otherIdentity(r, values))
-	}
-	return filter(d.batchOf(f).filedAmong(pages), func(x filedPages) bool {
+	for _, x := range copies {
 		source, r := d.filingOf(f, x)
-		identity := d.otherIdentity(r, values)
-		if x.Destination == destination || identity == "" || !d.usesRevision9() {
+		settles := func(later filingRecord) bool { return later.Document == r.Document && later.counts() }
+		if r != nil && (x.Destination == next.Destination || !slices.ContainsFunc(source.Filings, settles)) {
+			corrected = append(corrected, d.identityOf(r))
+		}
+	}
+	return filter(copies, func(x filedPages) bool {
+		_, r := d.filingOf(f, x)
+		identity := d.identityOf(r)
+		if x.Destination == next.Destination || identity == "" || hasValue(next.Fields, identity) || !d.usesRevision9() {
 			return false
 		}
-		settles := func(later filingRecord) bool { return later.Document == r.Document && later.counts() }
-		return !slices.ContainsFunc(source.Filings, settles) || slices.Contains(r.SurplusIn, destination) || slices.Contains(corrected, identity)
+		return slices.Contains(corrected, identity) || hasValue(r.SurplusFields, d.identityOf(&next))
 	})
 }
 

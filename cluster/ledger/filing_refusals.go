@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -116,22 +115,18 @@ func (l *Ledger) RefusingDestinations() ([]RefusingDestination, error) {
 }
 
 // sharedReason returns the words that the reasons of all filings have, with an ellipsis for the others. An alarm outlives
-// the faxes, so the result is empty if those words may concern one person: if the papers agree in their first identifier
-// or in one with a pattern, or if the words repeat an identifier.
+// the faxes, so the result is empty if those words may concern one person: if the papers have the same identity, or if
+// the words repeat one of their values.
 func sharedReason(refused []fax.Filing, fields []fax.FilingField) string {
-	var values []string
-	var reasons [][]string
-	papers := map[fax.FieldValue]int{}
+	identities, values, reasons := map[string]bool{}, []string{}, [][]string{}
 	for _, r := range refused {
-		for i, v := range identifiers(r, fields) {
-			if i == 0 || slices.ContainsFunc(fields, func(f fax.FilingField) bool { return f.Name == v.Name && f.Pattern != "" }) {
-				papers[v]++
-			}
-			values = append(values, plainWords(v.Value)...)
+		identity := r.Fax
+		for _, v := range slices.Backward(freeValues(r, fields)) {
+			identity, values = v.Value, append(values, plainWords(v.Value)...)
 		}
-		reasons = append(reasons, strings.Fields(r.Reason))
+		identities[identity], reasons = true, append(reasons, strings.Fields(r.Reason))
 	}
-	if len(refused) < 2 || slices.Contains(slices.Collect(maps.Values(papers)), len(refused)) {
+	if len(identities) < 2 {
 		return ""
 	}
 	var shared []string

@@ -10,7 +10,7 @@ import (
 func TestSharedReasonNamesNoPatient(t *testing.T) {
 	fields := []fax.FilingField{{Name: "Kind"}, {Name: "Patient", Pattern: "[0-9]"}}
 	for refusals, want := range map[string]string{ // each starts with the patient and the kind
-		"1aDatabase unavailable (HL7 AR)|2bDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
+		"1aDatabase unavailable (HL7 AR)|2aDatabase unavailable (HL7 AR)":               "Database unavailable (HL7 AR)",
 		"1aNo patient Ada Lowe (404)|1aNo patient Ada Lowe (404)|2bNo patient Li (404)": "No patient … (404)",
 		"1aAda Lowe has left|1bAda Lowe has left":                                       "",
 		"1aNo room for A. (404)|2bNo room for A. (404)":                                 "",

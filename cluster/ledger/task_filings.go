@@ -12,8 +12,9 @@ import (
 // filer saw, while a failure always makes a task.
 
 // handToDestination gives the worker's tasks to the filing r, and stores the graph. If the destination has got the
-// pages before, the tasks return at once instead.
+// pages before, or the tasks may be to remove another copy, they return at once instead.
 func (v taskView) handToDestination(r filingRecord) {
+	removal := len(v.mine) > 0 && v.d.usesRevision9() && slices.ContainsFunc(v.f.Filings, func(x filingRecord) bool { return x.Surplus })
 	for _, o := range filter(r.From, func(o owner) bool { return v.has(o) || v.isUnassigned(o) }) {
 		t := turnMark{Owner: o, Turn: fax.Turn{At: r.At, Reason: fax.TurnReceived}}
 		switch old := v.turn(o); {
@@ -23,7 +24,7 @@ func (v taskView) handToDestination(r filingRecord) {
 			t = *old
 			t.resume(r.At)
 		}
-		if r.Surplus {
+		if r.Surplus || removal {
 			t.Turn, t.For = fax.Turn{At: r.At, Reason: fax.TurnReturned}, r.Filer.Name
 		} else {
 			t.Filing = r.ID

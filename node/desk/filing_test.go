@@ -204,6 +204,10 @@ func TestFilingStories(t *testing.T) {
 		{sent + " 2, records refuses, other file billing corrected, records repeated !conflict", waiting},
 
 		// Doubt
+		{sent + ", records expires, " + sent + " corrected anyway, records confirms, clerk file billing !duplicate", unclaimed},
+		{filed + ", " + sent + " corrected anyway, records confirms, clerk file billing corrected, billing confirms", unclaimed},
+		{filed + ", " + sent + " corrected anyway, records confirms, clerk done, clerk file billing corrected, billing confirms", ""},
+		{filed + ", clerk file billing corrected, billing confirms", ""}, // it may number people differently
 		{sent + ", records expires, clerk file billing corrected anyway, billing confirms, " + sent + " !duplicate", unclaimed},
 		{sent + ", records holds, clerk cancel-filing, " + sent + " corrected, records confirms", ""},
 		{sent + ", records silent, records holds, clerk cancel-filing, " + sent + " corrected !duplicate", unclaimed},

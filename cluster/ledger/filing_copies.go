@@ -52,11 +52,16 @@ func hasValue(values []fax.FieldValue, value string) bool {
 // straysElsewhere returns the copies in other destinations that a new filing of some pages of the batch of f corrects.
 // Destinations may number people differently, so another identity alone is no sign of that. The copy must also share it
 // with one that is unconfirmed or in the same destination, or be a correction that the new filing takes back.
+// A copy that a filing for the same person has already corrected is left out.
 func (d *delta) straysElsewhere(f *receivedRecord, pages []int, next filingRecord) []filedPages {
 	copies := d.batchOf(f).filedAmong(pages)
 	var corrected []string
+	var samePerson []filingRecord
 	for _, x := range copies {
 		source, r := d.filingOf(f, x)
+		if r != nil && d.identityOf(r) == d.identityOf(&next) {
+			samePerson = append(samePerson, *r)
+		}
 		settles := func(later filingRecord) bool { return later.Document == r.Document && later.counts() }
 		if r != nil && (x.Destination == next.Destination || !slices.ContainsFunc(source.Filings, settles)) {
 			corrected = append(corrected, d.identityOf(r))
@@ -66,6 +71,10 @@ func (d *delta) straysElsewhere(f *receivedRecord, pages []int, next filingRecor
 		_, r := d.filingOf(f, x)
 		identity := d.identityOf(r)
 		if x.Destination == next.Destination || identity == "" || hasValue(next.Fields, identity) || !d.usesRevision9() {
+			return false
+		}
+		hasCorrected := func(later filingRecord) bool { return later.At >= r.At && hasValue(later.SurplusFields, identity) }
+		if slices.ContainsFunc(samePerson, hasCorrected) {
 			return false
 		}
 		return slices.Contains(corrected, identity) || hasValue(r.SurplusFields, d.identityOf(&next))

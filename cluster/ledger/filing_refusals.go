@@ -115,18 +115,21 @@ func (l *Ledger) RefusingDestinations() ([]RefusingDestination, error) {
 }
 
 // sharedReason returns the words that the reasons of all filings have, with an ellipsis for the others. An alarm outlives
-// the faxes, so the result is empty if those words may concern one person: if the papers have the same identity, or if
-// the words repeat one of their values.
+// the faxes, so the result is empty if those words may concern one person or family: if all papers share a value that
+// is no choice or date, or if the words repeat such a value.
 func sharedReason(refused []fax.Filing, fields []fax.FilingField) string {
-	identities, values, reasons := map[string]bool{}, []string{}, [][]string{}
+	var values []string
+	var reasons [][]string
 	for _, r := range refused {
-		identity := r.Fax
-		for _, v := range slices.Backward(freeValues(r, fields)) {
-			identity, values = v.Value, append(values, plainWords(v.Value)...)
+		for _, v := range freeValues(r, fields) {
+			if !slices.ContainsFunc(refused, func(other fax.Filing) bool { return !slices.Contains(other.Fields, v) }) {
+				return ""
+			}
+			values = append(values, plainWords(v.Value)...)
 		}
-		identities[identity], reasons = true, append(reasons, strings.Fields(r.Reason))
+		reasons = append(reasons, strings.Fields(r.Reason))
 	}
-	if len(identities) < 2 {
+	if len(refused) < 2 {
 		return ""
 	}
 	var shared []string

@@ -14,7 +14,7 @@ import (
 // handToDestination gives the worker's tasks to the filing r, and stores the graph. If the destination has got the
 // pages before, or the tasks may be to remove another copy, they return at once instead.
 func (v taskView) handToDestination(r filingRecord) {
-	removal := len(v.mine) > 0 && v.d.usesRevision9() && slices.ContainsFunc(v.f.Filings, func(x filingRecord) bool { return x.Surplus })
+	removal := v.mayBeRemoval()
 	for _, o := range filter(r.From, func(o owner) bool { return v.has(o) || v.isUnassigned(o) }) {
 		t := turnMark{Owner: o, Turn: fax.Turn{At: r.At, Reason: fax.TurnReceived}}
 		switch old := v.turn(o); {
@@ -33,6 +33,12 @@ func (v taskView) handToDestination(r filingRecord) {
 	}
 	v.release(filter(v.mine, func(o owner) bool { return !containsOwner(r.From, o) })...)
 	v.storeReopened()
+}
+
+// mayBeRemoval reports whether the worker's tasks may be to remove a copy from a destination. Neither a filing nor
+// a split ends such a task.
+func (v taskView) mayBeRemoval() bool {
+	return len(v.mine) > 0 && v.d.usesRevision9() && slices.ContainsFunc(v.f.Filings, func(r filingRecord) bool { return r.Surplus })
 }
 
 // isUnassigned reports whether o stands for the accounts that see all faxes, and the fax is their work.

@@ -51,7 +51,7 @@ func (x receivedAction) split() error {
 		}
 		x.entry.Parts = append(x.entry.Parts, p.ID)
 	}
-	if x.Action != fax.ActionSplit {
+	if x.Action != fax.ActionSplit || x.v.mayBeRemoval() {
 		return nil
 	}
 	if len(tasks) > 0 { // somebody outside the fax's homes leaves their work as it is

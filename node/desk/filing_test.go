@@ -207,6 +207,9 @@ func TestFilingStories(t *testing.T) {
 		{sent + ", records expires, " + sent + " corrected anyway, records confirms, clerk file billing !duplicate", unclaimed},
 		{filed + ", " + sent + " corrected anyway, records confirms, clerk file billing corrected, billing confirms", unclaimed},
 		{filed + ", " + sent + " corrected anyway, records confirms, clerk done, clerk file billing corrected, billing confirms", ""},
+		{filed + ", " + sent + " corrected anyway, records confirms, clerk file billing corrected 1 2 -3, billing confirms", unclaimed},
+		{filed + ", " + sent + " corrected anyway, records confirms, clerk split", unclaimed},
+		{sent + ", records expires, " + sent + " corrected anyway, records confirms, clerk done, clerk file billing corrected, billing confirms", ""},
 		{filed + ", clerk file billing corrected, billing confirms", ""}, // it may number people differently
 		{sent + ", records expires, clerk file billing corrected anyway, billing confirms, " + sent + " !duplicate", unclaimed},
 		{sent + ", records holds, clerk cancel-filing, " + sent + " corrected, records confirms", ""},

@@ -28,7 +28,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/calls", "", "calls"},
 	{"/admin/covers", "cover", "list set remove"},
 	{"/admin/deliveries", "delivery", "list repeat redirect cancel"},
-	{"/admin/destinations", "destination", "list add set field test remove"},
+	{"/admin/destinations", "destination", "list add set field test lookup test-lookup remove"},
 	{"/admin/dialling", "blocked", "list add remove"},
 	{"/admin/dialling", "dialplan", "list add move remove test"},
 	{"/admin/groups", "group", "list add set remove"},

@@ -124,7 +124,6 @@ func (n *Node) openDesk(cfg Config) error {
 		return fmt.Errorf("open desk: %w", err)
 	}
 	n.stopOnClose(n.desk.Close)
-	n.repeat(n.desk.LookupTask())
 	n.live.subscribe(func(c *Config) { n.desk.SetOIDC(c.OIDC) }, "OIDC")
 	rpc.Provide(n.cluster, methodActive, n.desk.Actives)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)

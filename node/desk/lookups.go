@@ -7,7 +7,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/rules"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/lookup"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 func newLookups(cfg Config) *lookup.Service {
@@ -22,6 +21,3 @@ func newLookups(cfg Config) *lookup.Service {
 		Conditions: cmp.Or(cfg.Tasks.Conditions, new(alarm.Conditions)),
 	})
 }
-
-// LookupTask returns the housekeeping of the lookups in records systems.
-func (d *Desk) LookupTask() task.Task { return d.drawers.Lookups.Task() }

@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/lookup"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
@@ -58,8 +59,8 @@ type Visitors struct {
 	Grace     time.Duration // how long a visitor without a connection stays logged in
 }
 
-// enforcePolicy sets the session policy and starts its monitors. Without it, sessions are
-// unlimited and visitors are refused.
+// enforcePolicy sets the session policy and starts its monitors and the desk's housekeeping. Without it,
+// sessions are unlimited and visitors are refused.
 func (d *Desk) enforcePolicy(s Seating) {
 	d.sessions.presence, d.sessions.own = s.Presence, s
 	d.sessions.inForce.Store(&s) // until the first login or check reads the ledger
@@ -74,6 +75,7 @@ func (d *Desk) enforcePolicy(s Seating) {
 		{Name: "free-single-logins", Every: sweepInterval, Step: func(ctx context.Context) error { return d.sweep(ctx, missed, time.Now()) }},
 		{Name: "erase-visitors", Every: sweepInterval, Step: d.visitorEraser()},
 		{Name: "disable-leavers", When: d.leads, Every: sweepInterval, Step: d.signOnChecker()},
+		lookup.Task(d.drawers.Lookups),
 	} {
 		d.sessions.work.Go(func() { runner.Run(ctx, t) })
 	}

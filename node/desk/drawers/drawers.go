@@ -32,8 +32,11 @@ type Config struct {
 	Calls     CallSource
 	Trunks    TrunkSource
 	Recorders recording.Cluster
-	Lookups   *lookup.Service
+	Lookups   *Lookups
 }
+
+// Lookups is the opaque state of a node's lookups in records systems.
+type Lookups = lookup.Service
 
 // HeaderWriter adds a header to the pages of a document and returns the new document and
 // its content.

@@ -67,7 +67,7 @@ func (d Drawers) valuesFor(ctx context.Context, t fax.FilingDestination, papers 
 		refuse(i, errs)
 	}
 	if _, ok := t.NumberField(); ok {
-		source, err := d.cfg.Lookups.Open(t)
+		source, err := lookup.Open(d.cfg.Lookups, t)
 		if err != nil {
 			return nil, nil, err
 		}

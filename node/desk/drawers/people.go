@@ -38,7 +38,7 @@ func (d Drawers) openLookup(ctx context.Context, id, destination string) (l faxL
 	if err != nil {
 		return l, err
 	}
-	l.Source, err = d.cfg.Lookups.Open(l.destination)
+	l.Source, err = lookup.Open(d.cfg.Lookups, l.destination)
 	return l, err
 }
 

@@ -102,7 +102,7 @@ func (r Rules) TestFilingLookup(ctx context.Context, name, search string) (fax.L
 	if err := cmp.Or(checkExport(a, true, false), err); err != nil {
 		return fax.LookupTest{}, err
 	}
-	source, err := r.cfg.Lookups.Open(t.FilingDestination)
+	source, err := lookup.Open(r.cfg.Lookups, t.FilingDestination)
 	if err != nil {
 		return fax.LookupTest{}, err
 	}

@@ -38,10 +38,13 @@ type Config struct {
 	AddAlarms func(stored []fax.Alarm) []fax.Alarm
 	// OwnNumbers lists the cluster's own numbers. If it is nil, there are none.
 	OwnNumbers func() ([]fax.OwnNumber, error)
-	Lookups    *lookup.Service
+	Lookups    *Lookups
 	// NewToken creates a join token.
 	NewToken func(ctx context.Context, by string, uses int, life time.Duration) (string, error)
 }
+
+// Lookups is the opaque state of a node's lookups in records systems.
+type Lookups = lookup.Service
 
 // Rules provides the administrative operations for one caller.
 type Rules struct {

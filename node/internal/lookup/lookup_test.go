@@ -55,7 +55,7 @@ func openSource(t *testing.T, l ledger.FilingLookup) *Source {
 		},
 		Conditions: new(alarm.Conditions),
 	})
-	s, err := service.Open(archive)
+	s, err := Open(service, archive)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,8 @@ type Config struct {
 	Conditions *alarm.Conditions
 }
 
-// Service holds the state of one node's lookups. It is safe for concurrent use.
+// Service holds the state of one node's lookups. It is safe for concurrent use. It has no exported methods,
+// because public packages pass it on, and a release would freeze them.
 type Service struct {
 	cfg Config
 
@@ -49,7 +50,7 @@ type fault struct {
 	probe query // has the parameters of the failed request, with made-up values
 }
 
-// New returns a Service. The caller must run its Task.
+// New returns a Service. The caller must run the Task for it.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg:        cfg,
@@ -72,7 +73,7 @@ type Source struct {
 }
 
 // Open returns the lookup of t, or a NotFound error if it has none.
-func (s *Service) Open(t fax.FilingDestination) (*Source, error) {
+func Open(s *Service, t fax.FilingDestination) (*Source, error) {
 	all, err := s.cfg.Lookups()
 	l, ok := all[t.Name]
 	if err != nil {
@@ -97,7 +98,7 @@ func (s *Service) raise(destination string, failed query, cause error) {
 }
 
 // Task returns the housekeeping that ends the alarm of a lookup, even if no clerk tries it again.
-func (s *Service) Task() task.Task {
+func Task(s *Service) task.Task {
 	return task.Task{Name: "recheck-lookups", Every: faultTime / 2, Step: s.recheck}
 }
 

@@ -195,12 +195,12 @@ func TestFilingIsAnnounced(t *testing.T) {
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var message struct {
 			Data struct {
-				Fields  map[string]string
-				Filings []fax.Filing
+				Fields map[string]string
+				Filing *fax.Filing
 			}
 		}
 		_ = json.NewDecoder(r.Body).Decode(&message) // the test then misses its outcomes
-		for _, f := range message.Data.Filings {
+		if f := message.Data.Filing; f != nil {
 			outcomes.Store(f.Fields[0].Value+" "+string(f.State), true)
 		}
 		if name := message.Data.Fields["Name"]; name == "Bad" || name != "" && strings.Count(r.Header.Get("Webhook-Signature"), "v1,") != 2 {

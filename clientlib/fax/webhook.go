@@ -34,8 +34,8 @@ type WebhookData struct {
 	Outgoing *Job `json:"outgoing,omitempty"`
 	// Received is the received fax at the time of the request, unless it has been deleted.
 	Received *ReceivedFax `json:"received,omitempty"`
-	// Filings holds the filings of Received, oldest first, for the event "filing".
-	Filings []Filing `json:"filings,omitempty"`
+	// Filing is the subject of the event "filing" at the time of the request, unless its fax has been deleted.
+	Filing *Filing `json:"filing,omitempty"`
 	// Deleted replaces Outgoing once the fax has been deleted, for a webhook that subscribes to "changed".
 	Deleted *DeletedJob `json:"deleted,omitempty"`
 }

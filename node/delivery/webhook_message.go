@@ -21,11 +21,22 @@ func messageOf(a Attempt) (fax.WebhookMessage, error) {
 		}
 	}
 	if e.Kind == fax.EventFiling && data.Received != nil && a.Filings != nil {
-		data.Filings, err = a.Filings()
+		data.Filing, err = filingOf(a)
 	}
 	data.Deleted = a.Deleted
 	data.Error = errorCode(e.Kind, data)
 	return fax.WebhookMessage{Type: e.Kind, Timestamp: e.At.Time().UTC(), Data: data}, err
+}
+
+// filingOf returns the filing that the event of a concerns, or nil.
+func filingOf(a Attempt) (*fax.Filing, error) {
+	filings, err := a.Filings()
+	for _, f := range filings {
+		if f.ID == a.Event.Event.Text {
+			return &f, err
+		}
+	}
+	return nil, err
 }
 
 // unlessDeleted converts the result of a lookup to a pointer, which is nil if nothing was found.

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -196,7 +197,10 @@ func withFixedLayout(t *testing.T, file []byte) []byte {
 }
 
 // openState opens and verifies a ledger and returns its state as text.
+// It suspends the garbage collector: bbolt copies small buckets to the heap, where a damaged offset
+// makes a pointer to a free object, and a collection at that moment would end the test program.
 func openState(path string) (text string, err error) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	l, err := Open(path, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return "", err

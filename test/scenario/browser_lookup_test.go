@@ -73,7 +73,9 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.keys(" \rl\r")
 	b.awaitText("Page 3 names Grace Quinn, 23 February 1974, but would be filed for Olga Winter")
 	w.click("#question .quiet")
+	w.awaitScript(b, `document.querySelector("#sheets").inert`, "false")
 	w.click("[name=page][value='2']")
+	w.awaitScript(b, button, "File 2 papers")
 	w.click("[name=page][value='3']")
 	w.awaitScript(b, button, "File 3 papers")
 

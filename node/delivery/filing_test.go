@@ -66,7 +66,7 @@ func TestFileName(t *testing.T) {
 func TestSubfolderStaysInItsFolder(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	if err := os.Symlink(outside, filepath.Join(dir, "Quinn")); err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	w := newFolderWriter(nil, os.Rename)
 	for folder, wantErr := range map[string]bool{"Quinn": true, "Quinn/2027": true, "Lowe/2027": false} {

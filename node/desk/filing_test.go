@@ -352,7 +352,8 @@ func TestOlderClientKeepsNewerSettings(t *testing.T) {
 		admin := w.visits["admin"]
 		put := func(older bool, fields ...fax.FilingField) {
 			d := fax.FilingDestination{Name: "records", Kind: fax.KindMail, Address: "archive@example.org", Fields: fields}
-			_, err := admin.PutFilingDestination(t.Context(), fax.FilingDestinationChange{FilingDestination: d, Replace: true, FromOlderClient: older})
+			change := fax.FilingDestinationChange{FilingDestination: d, Replace: true, FromOlderClient: older}
+			_, err := admin.PutFilingDestination(t.Context(), change)
 			w.succeed(err)
 		}
 		kind := fax.FilingField{Name: "Kind", Choices: []string{"1", "2"}, Labels: []string{"1=Report", "2=Letter"}}

@@ -1,6 +1,7 @@
 package clientlib
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -37,4 +38,12 @@ func (c *Client) Triage(ctx context.Context, action fax.Action, ids []string) ([
 func (c *Client) TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error) {
 	a, err := ask(ctx, c, wire.AskTriage, &wire.Triage{Action: action, IDs: ids, List: list})
 	return a.Results, err
+}
+
+// MoveTask applies fax.ActionAsk, fax.ActionHandOver or fax.ActionAnswer to a received fax. It uses r.ID, r.Fax, r.Accounts,
+// r.Holders and r.Text, and returns the accounts and @departments that have a task of the fax afterwards.
+func (c *Client) MoveTask(ctx context.Context, r fax.TaskRequest) (holders []string, err error) {
+	q := &wire.MoveTask{ID: cmp.Or(r.ID, NewID()), Fax: r.Fax, Action: r.Action, Accounts: r.Accounts, Holders: r.Holders, Text: r.Text}
+	a, err := ask(ctx, c, wire.AskMoveTask, q)
+	return a.Holders, err
 }

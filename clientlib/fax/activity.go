@@ -38,6 +38,7 @@ type ActivityValues struct {
 	Copy   string        `msgpack:"c,omitempty" json:"copy,omitempty"`    // the ID of the fax that was made from the object
 	Target string        `msgpack:"t,omitempty" json:"target,omitempty"`  // the address to which a received fax is delivered
 	Client string        `msgpack:"ip,omitempty" json:"client,omitempty"` // the IP address from which a login was made or refused
+	Intent Action        `msgpack:"in,omitempty" json:"intent,omitempty"` // ask, hand-over or answer, if the entry is part of that action
 }
 
 // Actor returns the person who acted. It is zero for an automatic action, and for an entry without values.

@@ -29,8 +29,9 @@ type InboxCount struct {
 
 // TaskFilters holds the values by which an account can filter its inbox or its Waiting list.
 type TaskFilters struct {
-	Holders []string // accounts, sorted
-	Labels  []string // sorted
+	Holders []string       // accounts, sorted
+	Held    map[string]int // the number of faxes, by holder
+	Labels  []string       // sorted
 }
 
 // ItemDetails holds the facts that a list shows beside a fax.

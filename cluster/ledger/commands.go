@@ -348,6 +348,8 @@ type (
 		Outsiders []string `msgpack:"out,omitempty"`
 		// Hand makes a PassFax a handover from its author to Accounts.
 		Hand bool `msgpack:"hd,omitempty"`
+
+		intent fax.Action // of the ActOnTask that includes the command
 	}
 	// Note adds an activity entry for an action that changes no other state, such as a
 	// login, a failed login or viewing a fax.

@@ -177,7 +177,8 @@ func (f *receivedRecord) bypassAsker(person owner) {
 			continue
 		}
 		for _, up := range above {
-			handovers = append(handovers, handover{From: up.From, To: h.To, Cabinets: up.Cabinets, Before: h.Before, Link: true})
+			intent := joinIntents(up.Intent, h.Intent)
+			handovers = append(handovers, handover{From: up.From, To: h.To, Cabinets: up.Cabinets, Before: h.Before, Link: true, Intent: intent})
 		}
 	}
 	f.Handovers = handovers

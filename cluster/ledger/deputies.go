@@ -275,3 +275,22 @@ func (d *delta) dismissDeputy(f *receivedRecord, who deputation) []owner {
 	}
 	return d.unassign(f, who.Deputy)
 }
+
+// EmptiedByLeave returns the departments of a person in which no member is present at some time of the person's leave, from
+// now on. A deputy gets no department's faxes, unless the deputy is a member.
+func (l *Ledger) EmptiedByLeave(account string, now fax.Millis) ([]string, error) {
+	return query(l.view, func(d *delta) (names []string) {
+		a, person := d.attendance(), d.owner(account)
+		leaveOf := func(o owner) leaveRecord { return orZero(load[leaveRecord](d, inLeaves, o.prefix())) }
+		for _, r := range d.departmentsOf(person) {
+			from, until := now, leaveOf(person).Until // the time that the leaves of all members share
+			for _, m := range filter(r.People, a.staffs) {
+				from, until = max(from, leaveOf(m.Account).From), min(until, leaveOf(m.Account).Until)
+			}
+			if from < until {
+				names = append(names, r.Department.Name)
+			}
+		}
+		return names
+	})
+}

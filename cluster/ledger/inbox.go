@@ -126,22 +126,22 @@ func (l *Ledger) InboxVersion(ctx context.Context, in Inbox) (uint64, error) {
 	return edited<<24 + notDue, err
 }
 
-// TaskFilters returns the holders and the labels that occur in an inbox, or in its Waiting list.
+// TaskFilters returns the holders and the labels that occur in an inbox, or in its Waiting list. It omits filed values.
 func (l *Ledger) TaskFilters(ctx context.Context, in Inbox, waiting bool) (fax.TaskFilters, error) {
 	b, err := l.openInbox(in, fax.Query{Tasks: true, Waiting: waiting})
 	if err != nil {
 		return fax.TaskFilters{}, err
 	}
-	holders, labels := map[string]bool{}, map[string]bool{}
+	holders, labels := map[string]int{}, map[string]bool{}
 	err = l.walkInbox(ctx, b, func(e *inboxEntry) {
 		for _, name := range e.holders {
-			holders[name] = true
+			holders[name]++
 		}
-		for _, label := range e.labels {
+		for _, label := range e.filters {
 			labels[label] = true
 		}
 	})
-	return fax.TaskFilters{Holders: slices.Sorted(maps.Keys(holders)), Labels: slices.Sorted(maps.Keys(labels))}, err
+	return fax.TaskFilters{Holders: slices.Sorted(maps.Keys(holders)), Held: holders, Labels: slices.Sorted(maps.Keys(labels))}, err
 }
 
 // ListInbox returns a page of an inbox. It applies the fields of q that fax.Query.ToDo allows, except Label and Owner.

@@ -39,6 +39,7 @@ type inboxEntry struct {
 	draft       *fax.Draft
 
 	labels   []string
+	filters  []string // the labels without filed values
 	urgent   bool
 	aside    bool     // until turn.At
 	filing   bool     // the task is with a destination
@@ -85,6 +86,7 @@ func (a attendance) inboxEntries(ref string, dormantBefore fax.Millis) (entries 
 
 func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entries []*inboxEntry) {
 	common.drawer, common.departments, common.labels = fax.Received, f.DepBorn, f.Labels
+	common.filters = f.labelsWithoutFields()
 	g := a.graphOf(f)
 	turns := filter(a.receivedTurns(f), func(t turnMark) bool { return !containsOwner(g.away, t.Owner) })
 	due := slices.Clip(turns)
@@ -128,6 +130,7 @@ func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entri
 // deputy. If the sender is absent, all who see the job get it.
 func (a attendance) jobEntries(j *jobRecord, common inboxEntry) (entries []*inboxEntry) {
 	common.drawer, common.departments, common.labels = j.State.Drawer(), j.DepBorn, j.Labels
+	common.filters = j.Labels
 	if j.State == fax.Queued && j.Order.Large() { // the order is late, not each of its faxes
 		common.group = refJob + j.Order.Order
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
-// walkInbox calls visit with one entry for each fax or draft in b. It applies the query's Tasks, Waiting and
-// Holder. The longest list comes first, in the direction of the query, and is neither copied nor grouped.
+// walkInbox calls visit with one entry for each fax or draft in b. It applies the query's Tasks, Waiting, Own
+// and Holder. The longest list comes first, in the direction of the query, and is neither copied nor grouped.
 func (l *Ledger) walkInbox(ctx context.Context, b *openInbox, visit func(*inboxEntry)) error {
 	return l.withIndex(ctx, b.lists, b.dormantBefore, func(x *inboxIndex) {
 		var longest inboxList
@@ -75,6 +75,9 @@ func (b *openInbox) shows(x *inboxIndex, e *inboxEntry) bool {
 	if b.drafted[e.ref] || early || own || waits != q.Waiting || q.Holder != "" && !fax.Names(e.holders, q.Holder) {
 		return false
 	}
+	if q.Own && e.list.cabinet != b.viewer {
+		return false
+	}
 	// An original stands for its failed reply. Without Query.Tasks, the sender keeps the reply too.
 	folds := e.original != "" && (q.Tasks || e.list.section != dueSection)
 	return !folds || !slices.ContainsFunc(x.byRef[e.original], func(original *inboxEntry) bool {
@@ -104,7 +107,6 @@ func (l *Ledger) nextEntries(ctx context.Context, b *openInbox, n int) (page []*
 			q.Label != "" && len(e.labels) == 0 ||
 			q.Drawer != "" && e.drawer != q.Drawer ||
 			q.Department != "" && !slices.Contains(e.departments, department.Born) ||
-			q.Own && e.list.cabinet != b.viewer ||
 			q.Outgoing && e.list.kind != refJob ||
 			q.Unassigned && e.list != unassigned ||
 			q.Unseen && !b.unseen(e)

@@ -193,7 +193,7 @@ func (c AssignFax) apply(d *delta) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.TooLarge, "the fax would be assigned to %d accounts; at most %d are allowed", len(f.Assigned), fax.MaxAssign)
 	}
 	detail := "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))
-	d.record(stamp{c.By, c.Node, c.At}.entry("assign", f.ID, detail), added...)
+	d.record(withIntent(stamp{c.By, c.Node, c.At}.entry("assign", f.ID, detail), c.intent), added...)
 	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
 	d.notifyNewDepartments(f, former, c.Node, c.At)
 	e := f.event(fax.EventAssigned, c.Node, c.At)

@@ -6,7 +6,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// HasPendingAnswer reports whether the worker was asked about a received fax, and a comment has yet to reach
+// HasPendingAnswer reports whether the worker was asked about a received fax, and an answer has yet to reach
 // an asker. MoveFaxes would close the asker's cabinet, so such a task must be ended by ActOnTask.
 func (l *Ledger) HasPendingAnswer(id string, w Worker) (bool, error) {
 	return query(l.view, func(d *delta) bool {
@@ -19,7 +19,7 @@ func (l *Ledger) HasPendingAnswer(id string, w Worker) (bool, error) {
 		if len(v.returnsOf(questions)) == 0 && !slices.ContainsFunc(questions, v.askerIsAbsent) {
 			return false
 		}
-		return slices.ContainsFunc(v.linksAbove(v.mine...), func(l taskLink) bool { return !l.taken() && v.isAnswered(l, t) })
+		return slices.ContainsFunc(v.linksAbove(v.mine...), func(l taskLink) bool { return l.asks() || !l.taken() && v.isAnswered(l, t) })
 	})
 }
 
@@ -50,7 +50,7 @@ func (g *taskGraph) askerIsAbsent(l taskLink) bool { return g.absent(l.asker) }
 // keepOrphanedAnswer keeps Done from hiding an answer that cannot return. If the answer has returned on an island,
 // Done is refused at the merge. If its asker is absent, the fax no longer counts as done for absent recipients.
 func (x receivedAction) keepOrphanedAnswer(questions []taskLink) error {
-	if !x.d.usesRevision9() || len(questions) == 0 || x.Text == "" && !x.v.hasAnswer(x.timeline) {
+	if !x.d.usesRevision9() || len(questions) == 0 || !x.isAnswer() && !x.v.hasAnswer(x.timeline) {
 		return nil
 	}
 	returns := len(x.v.returnsOf(questions)) > 0

@@ -24,7 +24,7 @@ func (c SplitTask) apply(d *delta) (*fax.Job, error) {
 		return nil, c.run(d, c.Parts)
 	}
 	copying, sending := c.ActOnTask, c.ActOnTask
-	copying.Action, copying.Text = fax.ActionCopyPages, ""
+	copying.Action, copying.Intent, copying.Text = fax.ActionCopyPages, "", ""
 	err := copying.run(d, c.Parts)
 	for i := 0; i < len(c.Parts) && err == nil; i++ {
 		sending.FaxVersion = FaxVersion{Fax: c.Parts[i].ID}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -36,6 +37,8 @@ type timelineEntry struct {
 	By     string     `msgpack:"b,omitempty"`
 	At     fax.Millis `msgpack:"t"`
 	To     []string   `msgpack:"o,omitempty"`
+	Intent fax.Action `msgpack:"n,omitempty"` // see ActOnTask
+	From   []string   `msgpack:"h,omitempty"` // the holders who lost their tasks by a send
 	Until  fax.Millis `msgpack:"u,omitempty"`
 	Parts  []string   `msgpack:"p,omitempty"`
 	Job    string     `msgpack:"j,omitempty"`
@@ -166,10 +169,11 @@ func (d *delta) describeTimeline(t *timeline, viewer, since string) (entries []f
 	unseen, _ := t.unseenFrom(viewer, since)
 	for i, e := range t.Entries {
 		entry := fax.TimelineEntry{
-			Action:  e.Action,
+			Action:  cmp.Or(e.Intent, e.Action),
 			By:      e.By,
 			At:      e.At,
 			To:      e.To,
+			From:    e.From,
 			Comment: comments[e.ID],
 			Until:   e.Until,
 			Parts:   e.Parts,

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -20,6 +21,8 @@ type DraftSending struct {
 type DraftHandover struct {
 	Colleague string `json:"colleague"`      // an account that may send
 	Note      string `json:"note,omitempty"` // a comment for the colleague
+	// Action is what happens to the task of a reply's original: ask, hand-over or, by default, send; see TaskRequest.
+	Action fax.Action `json:"action,omitempty"`
 }
 
 var handoverOperations = []operation{{
@@ -37,7 +40,8 @@ var handoverOperations = []operation{{
 	Says:   "Hand a draft to a colleague, who can change, sign and send it. A reply takes the task of its original along.",
 	Body:   DraftHandover{},
 	handle: withBody(func(c *call, q DraftHandover) error {
-		return c.visit.HandOver(c.Context(), c.PathValue("id"), q.Colleague, q.Note)
+		r := fax.TaskRequest{Action: cmp.Or(q.Action, fax.ActionSend), Text: q.Note}
+		return c.visit.HandOverWith(c.Context(), c.PathValue("id"), q.Colleague, r)
 	}),
 }, {
 	Method: http.MethodPost,

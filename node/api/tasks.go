@@ -22,7 +22,7 @@ var taskActions = []fax.Action{
 	fax.ActionTake, fax.ActionRelease, fax.ActionDone, fax.ActionReopen, fax.ActionJunk, fax.ActionTrash,
 	fax.ActionSend, fax.ActionPassOn, fax.ActionReply, fax.ActionNote, fax.ActionRetract, fax.ActionUndo,
 	fax.ActionPutAside, fax.ActionResume, fax.ActionUrgent, fax.ActionNotUrgent, fax.ActionSplit, fax.ActionCopyPages,
-	fax.ActionCancelFiling,
+	fax.ActionCancelFiling, fax.ActionAsk, fax.ActionHandOver, fax.ActionAnswer,
 }
 
 var taskFilters = []parameter{

@@ -19,20 +19,21 @@ var randomStories = flag.Int("stories", 0, "number of stories that TestNoMoveLos
 
 // The verbs of random stories. Repeating one makes it more likely.
 var (
-	taskVerbs = strings.Fields(`send send send+ send+ reply+ reply+ note+ note+ note+ take take release done done+ retract undo
-		reopen trash put-aside resume file`)
+	taskVerbs = strings.Fields(`send send+ ask ask+ ask hand-over hand-over+ hand-over answer answer+ reply+ note+ note+ note+
+		take take release done done+ finish finish+ retract undo reopen trash put-aside resume file`)
 	commandVerbs = strings.Fields("hand hand hand comment take take done done done release release recall reopen junk trash restore")
 	staffVerbs   = strings.Fields("away back back blocked unblocked unblocked leaves joins")
 
 	// endingVerbs are meant to end work, or to take back the action that began it.
-	endingVerbs = strings.Fields("done done+ junk trash undo recall confirms")
+	endingVerbs = strings.Fields("done done+ finish finish+ junk trash undo recall confirms")
 )
 
 // Whatever task actions and released commands do, and whoever is away, blocked or leaves:
 //
 //   - a fax leaves the last inbox only by an action that is meant to end work or to postpone it;
 //   - the comment of somebody who was asked reaches another inbox before the fax is done;
-//   - everybody who has the fax in the inbox can act on it.
+//   - everybody who has the fax in the inbox can act on it;
+//   - the buttons keep their word: Return goes where it says, Done returns nothing, and Ask gives nobody a Done.
 func TestNoMoveLosesATask(t *testing.T) {
 	first, _ := strconv.ParseUint(os.Getenv("FAXMESH_SEED"), 10, 31) // 0 if it is not set
 	count := *randomStories
@@ -110,6 +111,11 @@ func (s *checkedStory) draw(random *rand.Rand) string {
 		return pick(random, "records confirms", "records refuses", "later")
 	}
 	switch verb {
+	case "ask", "ask+", "hand-over", "hand-over+":
+		if holders := s.work(who).TakesFrom; len(holders) > 0 && random.IntN(4) > 0 {
+			object += " from " + pick(random, holders...)
+		}
+		return who + " " + verb + " " + object
 	case "send", "send+", "hand", "away":
 		return who + " " + verb + " " + object
 	case "take":
@@ -147,6 +153,29 @@ func (s *checkedStory) hasClosed(account string) bool {
 	return deputy.Account != "" && slices.ContainsFunc(f.AllHolders(), closed)
 }
 
+// brokenPromise describes how the last action differs from what its button said on the page shown, or returns "".
+func (s *checkedStory) brokenPromise(who, verb string, shown fax.Work) string {
+	all := s.work("admin")
+	if len(all.Timeline) == 0 {
+		return ""
+	}
+	last := all.Timeline[len(all.Timeline)-1]
+	switch {
+	case verb == "answer" && shown.Asked && !slices.Equal(slices.Sorted(slices.Values(last.To)), shown.ReturnsTo):
+		return fmt.Sprintf("Return to %v went to %v", shown.ReturnsTo, last.To)
+	case verb == "finish" && len(last.To) > 0:
+		return fmt.Sprintf("Done went to %v", last.To)
+	case verb == "ask" && last.Action == fax.ActionAsk:
+		for _, t := range all.Tasks {
+			asked := t.Turn.At == last.At && t.Turn.Reason == fax.TurnHanded && !fax.Names(t.Askers, t.Holder) && t.Deputy == ""
+			if asked && fax.Fold(t.Holder) != who && !s.work(fax.Fold(t.Holder)).Asked {
+				return fmt.Sprintf("%s was asked, and has Done", t.Holder)
+			}
+		}
+	}
+	return ""
+}
+
 // try plays a step and checks the result, unless the step is refused, as many are.
 func (s *checkedStory) try(step string) {
 	who, rest, _ := strings.Cut(strings.TrimPrefix(step, "cli "), " ")
@@ -154,9 +183,14 @@ func (s *checkedStory) try(step string) {
 	answers := (strings.HasSuffix(verb, "+") || verb == "comment") && s.isAsked(who)
 	// A released command leaves the copy of its author's deputy open, until the deputy loses the fax.
 	ends := slices.Contains(endingVerbs, verb) || slices.Contains(staffVerbs, verb) && s.hasClosed(who)
+	var shown fax.Work
+	if s.visits[who] != nil {
+		shown = s.work(who)
+	}
 	if s.fault != "" || who == "records" && len(s.filings) == 0 || s.step(step) != nil {
 		return
 	}
+	s.fault = s.brokenPromise(who, strings.TrimSuffix(verb, "+"), shown)
 	before := s.listed
 	s.steps, s.listed = append(s.steps, step), s.lists()
 	inboxes := inboxesOf(s.listed)

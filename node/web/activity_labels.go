@@ -251,5 +251,5 @@ var actionLabels = map[string]string{
 
 	"set-deputy": msg("Deputy named#history"),
 	"end-deputy": msg("Deputy removed#history"),
-	"withdraw":   msg("Withdrawn#history"),
+	"withdraw":   msg("Taken back"),
 }

@@ -65,6 +65,7 @@ type confirmPage struct {
 	Receivers    []forwardOffer // those that the text in a "Send to" form may stand for
 	Pages        string         // names the pages that would be forwarded
 	Changes      []faxChange
+	Holders      []holderChoice
 	Proceed      string // the label of the button, unless it sends a fax
 	Action, Back string
 	Form         url.Values

@@ -49,7 +49,7 @@ type overrides struct {
 	Find                func(ctx context.Context, words, book string, all bool, least fax.Likeness, limit int) ([]fax.Found, error)
 	FindJobs            func(ctx context.Context, f fax.JobFilter, words string) ([]fax.Job, error)
 	FullName            func(ctx context.Context, account string) (string, error)
-	HandOver            func(ctx context.Context, id, colleague, note string) error
+	HandOverWith        func(ctx context.Context, id, colleague string, r fax.TaskRequest) error
 	HandedDrafts        func(ctx context.Context) ([]fax.Draft, error)
 	History             func(ctx context.Context, id string) ([]fax.Activity, error)
 	Job                 func(ctx context.Context, id string) (fax.Job, error)
@@ -317,11 +317,11 @@ func (o *fakeDesk) FullName(ctx context.Context, account string) (string, error)
 	return o.absent.FullName(ctx, account)
 }
 
-func (o *fakeDesk) HandOver(ctx context.Context, id, colleague, note string) error {
-	if o.on.HandOver != nil {
-		return o.on.HandOver(ctx, id, colleague, note)
+func (o *fakeDesk) HandOverWith(ctx context.Context, id, colleague string, r fax.TaskRequest) error {
+	if o.on.HandOverWith != nil {
+		return o.on.HandOverWith(ctx, id, colleague, r)
 	}
-	return o.absent.HandOver(ctx, id, colleague, note)
+	return o.absent.HandOverWith(ctx, id, colleague, r)
 }
 
 func (o *fakeDesk) HandedDrafts(ctx context.Context) ([]fax.Draft, error) {

@@ -33,6 +33,9 @@ func (r *request) afterAction(err error) error {
 		if q, ok := errors.AsType[questions](err); ok {
 			return r.ask(q)
 		}
+		if holders, ok := errors.AsType[undecidedHolders](err); ok {
+			return r.askAboutHolders(holders)
+		}
 		if fax.KindOf(err) == fax.Duplicate {
 			return r.askToResend(err)
 		}

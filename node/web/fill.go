@@ -96,7 +96,7 @@ func (r *request) markForm(f *faxView) (*markForm, error) {
 		}
 	}
 	back := slices.Equal(d.To, sender["number"])
-	form.Send, form.Handover = r.sendLabel(*d, back), r.handoverForm(saved)
+	form.Send, form.Handover = r.sendLabel(*d, back), r.handoverForm(saved, f.ID)
 	if reading := r.reading(f.ID); reading != nil && f.Received && (back || len(d.To) == 0) {
 		form.Named = namedNumbers(reading.Page(1).Text(), sender.Get("number"), f.received.Called)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -41,6 +42,7 @@ func (r *request) forward() error {
 	to, err := r.chosenReceiver(id)
 	if unchosen, ok := errors.AsType[unchosenReceiver](err); ok && len(unchosen.offers) > 0 && !fromScript(r.Request) {
 		r.PostForm.Del("enter")
+		r.PostForm.Del(intentField) // the page has only the first button of each offer
 		return r.confirmation(r.T("Send this fax"), confirmPage{Receivers: unchosen.offers})
 	}
 	if to.destination != "" {
@@ -58,24 +60,27 @@ func (r *request) forward() error {
 	if err != nil {
 		return r.afterAction(err)
 	}
-	text := r.T(outcomes[actionAssign].text, 1)
-	if f.Total > 1 {
-		text = r.T("%s forwarded.", r.forwardedPages)
-	}
 	if pages != nil && to.number == "" {
 		id = r.faxID()
 	}
-	return r.confirmForward(id, to, pages != nil, text)
+	return r.confirmForward(id, to, pages != nil, r.T("Being faxed: %s.", r.forwardedPages))
 }
 
 // confirmForward responds to a forward, and saves the comment of one to a number. text is the confirmation,
-// unless the whole fax was handed to one colleague. joined lists the other faxes that went with it.
+// unless the fax went to colleagues or departments. joined lists the other faxes that went with it.
 func (r *request) confirmForward(id string, to receiver, partly bool, text string, joined ...string) error {
 	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
-	if handed && len(to.accounts)+len(to.departments) == 1 {
-		text = r.T("Handed over to %s.", r.personName(to.accounts[0]))
-		subject := r.subjectOf(id)
-		if subject != "" { // the page goes on to the next fax
+	if to.number == "" {
+		e := r.lastEntry(id, actionAssign)
+		if len(e.To) == 0 { // a draft without a received fax, or the user has lost it
+			e.To = slices.Concat(to.accounts, to.departments)
+		}
+		subject := r.subjectOf(id) // the page goes on to the next fax
+		if partly {
+			subject = r.forwardedPages
+		}
+		text = r.Sentence(r.describeEntry(e))
+		if subject != "" {
 			text = r.T("“%s”: %s", subject, text)
 		}
 	}
@@ -115,10 +120,10 @@ func (r *request) noteOnEach(ids []string) (err error) {
 type forwardForm struct {
 	Fax *viewerPage // nil for a draft
 
-	State     badge  // where the draft came from, and the note
-	Colleague string // the account that the dialog suggests for the draft
-	FullName  string // of that account
-	Away      string // see request.away
+	State     badge        // where the draft came from, and the note
+	Colleague string       // the account that the dialog suggests for the draft
+	FullName  string       // of that account
+	Offer     forwardOffer // for that account
 }
 
 // Forward returns the dialog for the fax.
@@ -158,6 +163,9 @@ func (r *request) assign(id string, pages []int, to receiver) error {
 	request.Accounts, request.Departments = to.accounts, to.departments
 	if pages != nil {
 		request.Parts = []fax.Part{{ID: r.faxID(), Pages: pages}}
+	}
+	if err := r.addIntents(&request); err != nil {
+		return err
 	}
 	return r.visit.Act(r.Context(), request)
 }
@@ -201,7 +209,20 @@ func (r *request) chosenReceiver(id string) (receiver, error) {
 	if found, _ := r.resolveName(text); len(found) > 0 { // a group
 		return receiver{}, fax.Errorf(fax.Invalid, "A fax can be forwarded to only one fax number at a time.")
 	}
-	return assigneesNamed(text), nil // the desk explains why it refuses them
+	return assigneesNamed(text), r.checkComplete(id, text) // otherwise the desk explains why it refuses them
+}
+
+// checkComplete fails with the candidates if text, which names no receiver of fax id, is a part of colleagues' names.
+func (r *request) checkComplete(id, text string) error {
+	offers, _ := r.completeAssignees(id, text) // the desk explains any refusal
+	var names []string
+	for _, o := range offers {
+		names = append(names, o.Name)
+	}
+	if len(names) == 0 || slices.ContainsFunc(offers, func(o forwardOffer) bool { return fax.Fold(o.Value) == fax.Fold(text) }) {
+		return nil
+	}
+	return unchosenReceiver{fax.Errorf(fax.NotFound, "Nothing was sent yet. Choose whom you mean: %s.", strings.Join(names, "; ")), offers}
 }
 
 // forwardTo gives or sends o.Pages of fax id to a receiver.

@@ -3,11 +3,11 @@ package web
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // offerInternal returns the offer to send the outgoing fax id to the named colleague, if that is possible.
@@ -29,8 +29,9 @@ func (r *request) offerInternal(id, name string) []forwardOffer {
 // completeInternal is offerInternal for the members of the user's departments whose names contain text.
 func (r *request) completeInternal(id, text string) (offers []forwardOffer) {
 	colleagues, _ := r.visit.Colleagues(r.Context()) // the user can still type a whole name
+	fits := search.NameMatcher(text)
 	for _, c := range colleagues {
-		if len(offers) < maxSuggestions && strings.Contains(fax.Fold(c.Account+"\n"+c.FullName), fax.Fold(text)) {
+		if len(offers) < maxSuggestions && fits(c.Account+" "+c.FullName) {
 			offers = append(offers, r.offerInternal(id, c.Account)...)
 		}
 	}

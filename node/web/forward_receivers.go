@@ -69,10 +69,13 @@ type forwardOffer struct {
 	suggestion
 	Label  string `json:"label,omitempty"` // pages of earlier releases show it beside Value
 	Token  string `json:"token"`
-	Action string `json:"action"`          // for the button, as "Hand over to anna"
+	Action string `json:"action"`          // for the first button, as "Ask anna"
 	Dials  bool   `json:"dials,omitempty"` // the fax leaves the cluster
 	Files  bool   `json:"files,omitempty"` // the receiver is a destination
 	Typed  bool   `json:"typed,omitempty"` // Value is the typed text, not a completion
+
+	HandOver string         `json:"handOver,omitempty"` // for the second button, if the offer has one
+	Hints    [2]intentHints `json:"hints,omitzero"`     // if the holders keep the fax, and if they lose it
 
 	receiver receiver
 }
@@ -92,13 +95,13 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 		names[i] = shown
 	}
 	to, shown := assigneesNamed(text), strings.Join(names, ", ")
-	offer := forwardOffer{suggestion: suggestion{Value: text, Name: shown}, Token: to.token(), Action: r.T("Give to %s", shown), receiver: to}
+	offer := forwardOffer{suggestion: suggestion{Value: text, Name: shown}, Token: to.token(), Action: r.T("Send to %s#action", shown), receiver: to}
 	if shown != text {
 		offer.Label = shown
 	}
 	offer.Away = r.away(to.accounts...)
-	if len(to.departments) == 0 {
-		offer.Action = r.T("Hand over to %s", shown)
+	if len(to.accounts) > 0 {
+		r.labelIntents(&offer, id)
 	} else if r.mustPassOn(id, to) {
 		offer.Action = r.T("Pass on to %s and give up access", shown)
 	}

@@ -25,7 +25,12 @@ func (r *request) forwardSelected(ids []string) error {
 		return r.openFiling(ids, nil, offers[0].receiver.destination)
 	case slices.ContainsFunc(offers, func(o forwardOffer) bool { return o.Files }):
 		return errNoReceiverChosen
-	case len(offers) == 0 || offers[0].receiver.number == "":
+	case len(offers) == 0:
+		if err := r.checkComplete(ids[0], r.field("who")); err != nil {
+			return err
+		}
+		return r.triageFaxes(actionAssign, ids)
+	case offers[0].receiver.number == "":
 		return r.triageFaxes(actionAssign, ids)
 	case len(offers) > 1:
 		return fax.Errorf(fax.Invalid, "A fax can be forwarded to only one fax number at a time.")
@@ -59,5 +64,5 @@ func (r *request) sendJoined(ids []string) error {
 	if err != nil {
 		return r.afterAction(err)
 	}
-	return r.confirmForward(ids[0], to, false, r.T(outcomes[actionAssign].text, len(ids)), ids[1:]...)
+	return r.confirmForward(ids[0], to, false, r.T("Being faxed: %s.", r.T("%d fax|%d faxes", len(ids))), ids[1:]...)
 }

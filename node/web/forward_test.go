@@ -15,7 +15,10 @@ import (
 func forwardDesk(entries ...fax.Entry) *fakeDesk {
 	books := &fakeBooks{books: []fax.AddressBook{{}}, entries: map[string][]fax.Entry{"": entries}}
 	d := books.desk()
-	d.on.Assignees = func(context.Context, string, string, int) ([]string, error) {
+	d.on.Assignees = func(_ context.Context, _, text string, _ int) ([]string, error) {
+		if text == "nures" {
+			return nil, nil
+		}
 		return []string{"nurse"}, nil
 	}
 	d.on.AssigneeName = func(_ context.Context, _, name string) (string, error) {
@@ -40,7 +43,7 @@ func TestForwardWithRefusedComment(t *testing.T) {
 		r := httptest.NewRequest(http.MethodPost, "/fax/in1/forward", strings.NewReader("who=0302&text=urgent"))
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		r.Header.Set(scriptHeader, script)
-		if w := b.do(r); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "1 fax forwarded. The comment “urgent” was not saved. Too many comments.") {
+		if w := b.do(r); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), ". The comment “urgent” was not saved. Too many comments.") {
 			t.Errorf("script %q: %d %s", script, w.Code, w.Body)
 		}
 	}
@@ -52,9 +55,9 @@ func TestForwardReceivers(t *testing.T) {
 	b := signedInAt(t, fakeLogin{d})
 	for query, want := range map[string][]string{
 		"words=Ward":              {`"value":"Ward Seven"`, `"label":"0`, `"action":"Fax to Ward Seven, `},
-		"words=40217,+nu":         {`"value":"40217, nurse"`, `"label":"Anna Berg (40217), nurse"`, `"action":"Hand over to Anna Berg (40217), nurse"`},
-		"words=40217":             {`"token":"account=40217","action":"Hand over to Anna Berg (40217)"`, `number=40217","action":"Fax to `},
-		"words=Ward&colleagues=1": {`"action":"Hand over to nurse"}]`},
+		"words=40217,+nu":         {`"value":"40217, nurse"`, `"label":"Anna Berg (40217), nurse"`, `"action":"Ask Anna Berg (40217), nurse"`},
+		"words=40217":             {`"token":"account=40217","action":"Ask Anna Berg (40217)"`, `number=40217","action":"Fax to `},
+		"words=Ward&colleagues=1": {`"action":"Ask nurse"`},
 	} {
 		got := b.get("/fax/in1/recipients?" + query).Body.String()
 		for _, part := range want {

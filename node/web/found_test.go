@@ -42,7 +42,7 @@ func (d *fakeIndex) SearchFaxes(_ context.Context, q fax.Query) ([]fax.Item, err
 	if f.Labels, f.Title = d.labels, d.title; q.Words != "" {
 		f.Snippet = &fax.Snippet{Page: 1, Before: "<Anna> ", Match: "Müller,"}
 	} else if q.Preview {
-		f.Snippet = &fax.Snippet{Before: "Patient: <Anna>"}
+		f.Snippet = &fax.Snippet{Line: "Patient: <Anna>"}
 	}
 	return []fax.Item{{Received: &f, Near: near}}, err
 }

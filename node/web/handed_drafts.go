@@ -10,10 +10,12 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // handoverForm suggests handing d back to its giver, or else to the colleague who got the last draft.
-func (r *request) handoverForm(d fax.Draft) forwardForm {
+// original is the ID of the fax on which d is written, or "".
+func (r *request) handoverForm(d fax.Draft, original string) forwardForm {
 	h := d.Handover
 	all, _ := r.visit.HandedDrafts(r.Context()) // the suggestion is optional
 	for _, other := range all {
@@ -24,7 +26,26 @@ func (r *request) handoverForm(d fax.Draft) forwardForm {
 	if h == nil {
 		return forwardForm{}
 	}
-	return forwardForm{State: r.handoverBadge(d.Handover), Colleague: h.Colleague, FullName: h.FullName, Away: r.away(h.Colleague)}
+	offer := r.offerDraft(h.Colleague, h.FullName, original)
+	return forwardForm{State: r.handoverBadge(d.Handover), Colleague: h.Colleague, FullName: h.FullName, Offer: offer}
+}
+
+// offerDraft returns the offer of a colleague for a draft. Only a draft on a received fax can come back.
+func (r *request) offerDraft(account, name, original string) forwardOffer {
+	to := receiver{accounts: []string{account}}
+	o := forwardOffer{
+		suggestion: suggestion{Value: account, Name: name, Away: r.away(account)},
+		Token:      to.token(),
+		Action:     r.T("Hand over to %s", name),
+		receiver:   to,
+	}
+	if original == "" {
+		return o
+	}
+	if f, _, _ := r.visit.LookUpFax(r.Context(), original); f != nil { // sending reports the error
+		r.labelIntents(&o, f.ID)
+	}
+	return o
 }
 
 // away returns a notice for each of the accounts that is on leave.
@@ -55,7 +76,7 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	case h.Leave.Account != "":
 		return badge{Colour: "warn", Sign: "alarm", Head: r.away(h.Colleague)}
 	}
-	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
+	return badge{Sign: "clock", Text: r.T("With %s", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
 
 // finishOriginal ends the user's task on the original of a handed draft that has been sent.
@@ -126,11 +147,15 @@ func (r *request) handOver(draft, colleague string) (original string, err error)
 	if err == nil {
 		err = r.checkVersions(r.seenVersions())
 	}
+	request := fax.TaskRequest{Fax: d.Original, Action: fax.ActionSend, Accounts: []string{colleague}, Text: r.postedComment()}
+	if err == nil && d.Original != "" {
+		err = r.addIntents(&request)
+	}
 	if err == nil {
 		err = r.pinRecipients(d)
 	}
 	if err == nil {
-		err = r.visit.HandOver(r.Context(), draft, colleague, r.postedComment())
+		err = r.visit.HandOverWith(r.Context(), draft, colleague, request)
 	}
 	return d.Field("original"), err
 }
@@ -214,14 +239,14 @@ func (r *request) colleagues() error {
 	if !r.Form.Has("offers") { // a page of an earlier release
 		return r.json(names)
 	}
+	fits := search.NameMatcher(words)
 	for _, account := range slices.Sorted(maps.Keys(names)) {
-		offer := suggestion{Value: account, Name: names[account], Away: r.away(account)}
-		if offer.Name != account { // full names are not unique
-			offer.Name += " (" + account + ")"
+		name := names[account]
+		if name != account { // full names are not unique
+			name += " (" + account + ")"
 		}
-		if strings.Contains(fax.Fold(offer.Name), fax.Fold(words)) {
-			token := receiver{accounts: []string{account}}.token()
-			offers = append(offers, forwardOffer{suggestion: offer, Token: token, Action: r.T("Hand over to %s", offer.Name)})
+		if fits(name) {
+			offers = append(offers, r.offerDraft(account, name, r.FormValue("original")))
 		}
 	}
 	for _, o := range offers {

@@ -20,7 +20,7 @@ func handoverDesk(assigned []string, mayWithdraw bool) *fakeDesk {
 		return []fax.Draft{{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: in.ID}},
 			Handover: &fax.Handover{State: fax.HandoverGiven, Colleague: "helen"}}}, nil
 	}
-	d.on.HandOver = func(_ context.Context, _, colleague, _ string) error {
+	d.on.HandOverWith = func(_ context.Context, _, colleague string, _ fax.TaskRequest) error {
 		if colleague != "helen" {
 			return fax.Errorf(fax.NotFound, "there is no account %q", colleague)
 		}

@@ -6,13 +6,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// holderRow is an account or department that has the fax in the viewer.
+// holderRow is an account or department that can open the fax in the viewer.
 type holderRow struct {
 	Label, Text string // Label is from fax.Holder.Label; Text adds the state
 	MayWithdraw bool
 }
 
-// holderRows lists who has a received fax: the newest assignee first, departments last.
+// holderRows lists with whom a received fax is shared: the newest assignee first, departments last.
 func (r *request) holderRows(f fax.ReceivedFax, at cabinet) (rows []holderRow) {
 	holders := f.AllHolders()
 	slices.Reverse(holders[:len(f.Assigned)])
@@ -44,10 +44,6 @@ func (r *request) holderText(h fax.Holder) string {
 		return r.T("%s (account closed)", name)
 	case h.Tray == fax.TrayJunk:
 		return r.T("%s (junk)", name)
-	case h.Handed:
-		return r.T("%s (handed over)", name)
-	case h.Tray == fax.TrayDone:
-		return r.T("%s (done)", name)
 	case h.Tray == fax.TrayTrash:
 		return r.T("%s (in the trash)", name)
 	}

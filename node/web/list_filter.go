@@ -16,6 +16,7 @@ type listFilter struct {
 	Label       string
 	Holder      string // an account; only for Waiting
 	Unread      bool
+	Mine        bool // only the tasks that the user holds, for the inbox
 	Oldest      bool // the order of the inbox
 
 	everywhere bool // search all lists, not only the one in the URL
@@ -30,7 +31,7 @@ func parseListFilter(q url.Values, zone *time.Location, inbox bool) (c listFilte
 	c = listFilter{Search: fax.Search{Words: strings.TrimSpace(q.Get("search")), Unassigned: q.Has("unassigned")}, From: q.Get("from"), Until: q.Get("until"), page: q.Get("after")}
 	c.everywhere = q.Has("everywhere") && c.Words != ""
 	c.Unassigned = c.Unassigned && !c.everywhere
-	c.Oldest = q.Has("oldest")
+	c.Oldest, c.Mine = q.Has("oldest"), q.Has("mine") && inbox && !c.everywhere
 	c.Label, c.Holder = strings.TrimSpace(q.Get("label")), q.Get("holder")
 	if inbox && q.Has("searched") && !c.everywhere { // the filters of a search must not hide new work
 		c.From, c.Until, c.Label = "", "", ""
@@ -68,7 +69,7 @@ func startOfDay(day string, offset int, zone *time.Location) (fax.Millis, error)
 
 // Narrow reports whether any filter is set.
 func (c listFilter) Narrow() bool {
-	return c.Words+c.From+c.Until+c.Label+c.Holder != "" || c.Unread || c.Unassigned
+	return c.Words+c.From+c.Until+c.Label+c.Holder != "" || c.Unread || c.Unassigned || c.Mine
 }
 
 // query returns the URL query string for this filter.
@@ -91,6 +92,7 @@ func (c listFilter) query() string {
 		"unread":     c.Unread,
 		"everywhere": c.everywhere,
 		"oldest":     c.Oldest,
+		"mine":       c.Mine,
 		"advance":    c.advance,
 	} {
 		if set {

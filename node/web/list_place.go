@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"fmt"
 	"net/url"
 	"regexp"
 	"slices"
@@ -130,6 +131,7 @@ func (r *request) listQuery(p listPlace) fax.Query {
 	}
 	if kind.listsTasks() {
 		q.ToDo, q.Tasks, q.Oldest, q.Before = true, true, c.Oldest, c.until.Or0().At
+		q.Own = c.Mine && p.at.own()
 		q.After, q.AfterUrgent = c.after, strings.HasPrefix(c.page, pinnedPrefix)
 	}
 	if kind.entry == waitingEntry {
@@ -145,7 +147,7 @@ func listOf(q fax.Query) fax.List {
 		return fax.DepartmentList(q.Department)
 	case q.All:
 		return fax.ListAll
-	case q.Own:
+	case q.Own && !q.ToDo:
 		return fax.ListOwn
 	}
 	return fax.ListVisible
@@ -217,6 +219,9 @@ func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 		add(&m.Switches, name, p, !*flag, true)
 		*flag = !*flag
 	}
+	if entry == inboxEntry && p.at.own() {
+		toggle(r.T("With you"), &p.filter.Mine)
+	}
 	if entry == inboxEntry || p.kind.path == "received" {
 		toggle(r.T("Unread"), &p.filter.Unread)
 		if r.seesAllReceived() && p.at == usual {
@@ -235,7 +240,9 @@ func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 	labels := offered.Labels[:min(len(offered.Labels), maxLabelLinks)]
 	m.Labels = valueLinks(&p, &p.filter.Label, labels, func(label string) string { return label })
 	if entry == waitingEntry {
-		m.Holders = valueLinks(&p, &p.filter.Holder, offered.Holders, r.personName)
+		m.Holders = valueLinks(&p, &p.filter.Holder, offered.Holders, func(holder string) string {
+			return fmt.Sprintf("%s (%d)", r.personName(holder), offered.Held[holder])
+		})
 		if p.filter.Holder != "" {
 			m.Active = append(m.Active, r.personName(p.filter.Holder))
 		}

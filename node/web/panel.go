@@ -55,6 +55,7 @@ type section struct {
 	Title, Hint string
 	Name        string // a heading that users have chosen
 	Secret      string
+	Warning     string // translated
 	Columns     []string
 	Rows        []tableRow
 	Empty       string        // shown if there are no rows

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -24,13 +25,13 @@ func (r *panelRequest) deputySections() ([]section, error) {
 		suggested = append(suggested, option{c.Account, cmp.Or(c.FullName, c.Account)})
 	}
 	d, err := r.visit.Deputy(r.Context())
-	s := r.deputySection(d, suggested, "set", button{Action: "end"})
+	s := r.deputySection(r.session().Account, d, suggested, "set", button{Action: "end"})
 	s.Empty = msg("You have no deputy.")
 	return []section{s}, err
 }
 
-// deputySection shows a deputy with the button end, and a form that posts another to action.
-func (r *request) deputySection(d fax.Deputy, suggested []option, action string, end button) section {
+// deputySection shows the deputy of an account with the button end, and a form that posts another to action.
+func (r *request) deputySection(account string, d fax.Deputy, suggested []option, action string, end button) section {
 	day := func(at fax.Millis) string { return at.Time().In(r.Zone).Format(time.DateOnly) }
 	s := section{
 		Columns: []string{msg("Deputy"), msg("First day"), msg("Last day")},
@@ -44,6 +45,10 @@ func (r *request) deputySection(d fax.Deputy, suggested []option, action string,
 		end.Label = msg("End now")
 		s.Rows = []tableRow{{Cells: []string{r.personName(d.Account), r.Date(d.From.Time()), r.Date((d.Until - 1).Time())}, Button: &end}}
 		s.Form.Values = url.Values{"deputy": {d.Account}, "first": {day(d.From)}, "last": {day(d.Until - 1)}}
+		if departments, _ := r.visit.EmptiedByLeave(r.Context(), account); len(departments) > 0 { // the form works without the warning
+			s.Warning = r.Join(r.T("On some of these days, nobody of %s is present to see its faxes.", strings.Join(departments, ", ")),
+				r.T("A deputy sees them only as a member, which an administrator can arrange."))
+		}
 	}
 	return s
 }

@@ -49,7 +49,7 @@ func namedWard(rights fax.Rights) *fakeDesk {
 func TestClerksPages(t *testing.T) {
 	clerk := signedInAt(t, fakeLogin{namedWard(0)})
 	for path, wanted := range map[string][]string{
-		"/received":        {">Blood count</span>", "Laboratory, 1 page", "Waiting for Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
+		"/received":        {">Blood count</span>", "Laboratory, 1 page", "With Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
 		"/fax/in1/history": {"<strong>Anna Berg<", "ben, Anna Berg", "ward"},
 		"/fax/in1/text":    {"&lt;script&gt;", ">A&amp;4711<"},
 	} {

@@ -22,7 +22,7 @@ func (r *request) personSections(p personForm, rejected form) (sections []sectio
 		}
 	}
 	if d, covers, err := r.visit.DeputyOf(r.Context(), name); err == nil {
-		s := r.deputySection(d, r.accountOptions(), "deputy", button{Action: "no-deputy", Values: url.Values{"name": {name}}})
+		s := r.deputySection(name, d, r.accountOptions(), "deputy", button{Action: "no-deputy", Values: url.Values{"name": {name}}})
 		s.Title, s.Hint = msg("Deputy"), msg("The deputy gets all open faxes of this person, also earlier and personal ones.")
 		if !covers {
 			s.Rows[0].Note = r.T("Cannot act as deputy. Name another.")

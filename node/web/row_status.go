@@ -61,7 +61,7 @@ func (r *request) holdersBadge(tasks []fax.Task) badge {
 	case slices.ContainsFunc(tasks, func(t fax.Task) bool { return r.isUser(t.Holder) }):
 		parts = append(parts, r.T("With you and %s", all))
 	default:
-		parts = append(parts, r.T("Waiting for %s#person", all))
+		parts = append(parts, r.T("With %s", all))
 	}
 	if i := slices.IndexFunc(tasks, func(t fax.Task) bool { return t.Until != 0 }); i >= 0 {
 		parts = append(parts, r.T("Put aside until %s#row", r.Date(tasks[i].Until.Time())))
@@ -102,21 +102,24 @@ func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Que
 // turnBadge describes a task that came from a colleague.
 func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 	newest := cmp.Or(d.Comment, &fax.Comment{})
-	withdrawn := len(d.Replies) == 0 && newest.By != t.Turn.By && newest.At < t.Turn.At
 	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account))
 	switch {
 	case t.Turn.Reason == fax.TurnReturned && r.away(t.Turn.By) != "":
 		return warnBadge(r.T("Back from %s", from) + " · " + r.away(t.Turn.By))
 	case t.Turn.Reason == fax.TurnReturned && forColleague:
-		return warnBadge(r.T("Back from %s for %s#row", from, r.personName(t.For)))
+		return warnBadge(r.T("Given back by %s for %s", from, r.personName(t.For)))
 	case t.Turn.Reason == fax.TurnReturned:
-		return warnBadge(r.T("Back from %s", from))
-	case t.Turn.Reason != fax.TurnAnswered, withdrawn:
+		return warnBadge(r.T("Given back by %s", from))
+	case t.Turn.Reason == fax.TurnHanded && t.HandedOver:
+		return badge{Colour: "soft", Sign: "forward", Text: r.T("Handed over by %s", from)}
+	case t.Turn.Reason == fax.TurnHanded && len(t.Askers) > 0:
+		return badge{Colour: "soft", Sign: "forward", Text: r.T("Asked by %s#row", from)}
+	case t.Turn.Reason != fax.TurnAnswered:
 		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", from)}
 	}
-	text := r.T("Answer from %s#row", from)
+	text := r.T("Returned by %s", from)
 	if forColleague {
-		text = r.T("Answer from %s for %s#row", from, r.personName(t.For))
+		text = r.T("Returned by %s for %s", from, r.personName(t.For))
 	}
 	if newest.By == t.Turn.By {
 		text += ": " + newest.Text

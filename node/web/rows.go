@@ -34,6 +34,7 @@ type row struct {
 	Selectable      bool
 	Version         string // see fax.ItemDetails
 	Urgent          bool
+	Asked           bool   // the user holds a question, which the button Done returns
 	pinned          bool   // listed before the faxes that are not urgent
 	order           string // ID of the large order to which a pending fax belongs
 	ascending       bool   // the list begins with the oldest fax
@@ -126,9 +127,11 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 	}
 	if snippet != nil && snippet.Match != "" {
 		x.Snippet = snippet
-	} else if snippet != nil && item.Received != nil && x.Title == "" {
-		x.Preview, x.Heading, x.Person = snippet.Before+snippet.After, snippet.Heading, snippet.Person
 	}
+	if snippet != nil && item.Received != nil && x.Title == "" {
+		x.Preview, x.Heading, x.Person = snippet.Line, snippet.Heading, snippet.Person
+	}
+	x.Asked = slices.ContainsFunc(details.Tasks, func(t fax.Task) bool { return t.Mine && !t.HandedOver && len(t.Askers) > 0 })
 
 	x.State, x.Version = r.rowStatus(item, details, q, x.State), details.Version
 	if c := details.Comment; c != nil {

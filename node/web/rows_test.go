@@ -31,20 +31,20 @@ func TestRows(t *testing.T) {
 	answered := with(fax.Task{For: "ben", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}})
 	answered.Details.Comment = &fax.Comment{By: "anna", Text: "Call her"}
 	for want, item := range map[string]fax.Item{
-		">Answer from anna for ben: Call her<": answered,
-		">Waiting for ben (deputy of anna)<":   with(fax.Task{Holder: "anna", Deputy: "ben"}),
+		">Returned by anna for ben: Call her<": answered,
+		">With ben (deputy of anna)<":          with(fax.Task{Holder: "anna", Deputy: "ben"}),
 
-		">From anna<":             with(fax.Task{Holder: "clerk", Mine: true, Turn: fax.Turn{Reason: fax.TurnHanded, By: "anna"}}),
-		">With you<":              with(user),
-		">With you and anna<":     with(user, anna),
-		">Waiting for anna, ben<": with(anna, fax.Task{Holder: "ben"}),
-		">Put aside until ":       with(fax.Task{Until: 2e12}),
-		">For anna<":              with(fax.Task{Holder: "anna", Deputy: "clerk"}),
-		">Outgoing, from anna<":   {Job: &fax.Job{ID: "j", Owner: "anna", State: fax.Undone}, Details: with(fax.Task{}).Details},
-		">Reply to Pharmacy<":     {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
-		"Reply to Pharmacy<":      {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},
-		">Fax from Pharmacy<":     {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
-		">received goods<":        {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
+		">From anna<":           with(fax.Task{Holder: "clerk", Mine: true, Turn: fax.Turn{Reason: fax.TurnHanded, By: "anna"}}),
+		">With you<":            with(user),
+		">With you and anna<":   with(user, anna),
+		">With anna, ben<":      with(anna, fax.Task{Holder: "ben"}),
+		">Put aside until ":     with(fax.Task{Until: 2e12}),
+		">For anna<":            with(fax.Task{Holder: "anna", Deputy: "clerk"}),
+		">Outgoing, from anna<": {Job: &fax.Job{ID: "j", Owner: "anna", State: fax.Undone}, Details: with(fax.Task{}).Details},
+		">Reply to Pharmacy<":   {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
+		"Reply to Pharmacy<":    {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},
+		">Fax from Pharmacy<":   {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
+		">received goods<":      {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
 	} {
 		page := signedInAt(t, fakeLogin{rowDesk(item)}).get("/todo").Body.String()
 		if !strings.Contains(page, want) || strings.Count(page, `class="state`) != 1 {

@@ -153,7 +153,7 @@ func (r *request) mergeNote() badge {
 func (r *request) openDraft(p *composePage) error {
 	id := r.FormValue("draft")
 	if p.Draft.ID = p.Order; id == "" {
-		p.Handover = r.handoverForm(fax.Draft{})
+		p.Handover = r.handoverForm(fax.Draft{}, p.Draft.Original)
 		return nil
 	}
 	saved, err := r.visit.Draft(r.Context(), id)
@@ -167,7 +167,7 @@ func (r *request) openDraft(p *composePage) error {
 		p.Draft = draft{Next: p.Draft.Next}
 	}
 	p.Draft.load(saved)
-	p.Handover = r.handoverForm(saved)
+	p.Handover = r.handoverForm(saved, saved.Original)
 	p.showRecipients(saved.To)
 	p.Order, p.Wrong, p.Day = id, r.Sentence(saved.Note), cmp.Or(p.Draft.Day, p.Day)
 	return nil

@@ -15,7 +15,7 @@ import (
 var taskActions = []fax.Action{
 	fax.ActionTake, fax.ActionDone, fax.ActionRelease, fax.ActionReopen, fax.ActionJunk, fax.ActionTrash, fax.ActionUndo,
 	fax.ActionReply, fax.ActionNote, fax.ActionRetract, fax.ActionPutAside, fax.ActionResume, fax.ActionUrgent, fax.ActionNotUrgent,
-	fax.ActionCancelFiling, actionAssign,
+	fax.ActionCancelFiling, fax.ActionAnswer, fax.ActionAsk, actionAssign,
 }
 
 // parallelActions limits the requests for selected faxes that share a commit.
@@ -24,7 +24,7 @@ const parallelActions = 64
 // taskRequest returns the request that the posted form makes for a fax.
 func (r *request) taskRequest(id string, action fax.Action) fax.TaskRequest {
 	return fax.TaskRequest{
-		ID:      r.idFrom("do", "who", "page", "omit", "text", "note", "retract", "until"),
+		ID:      r.idFrom("do", intentField, "who", "page", "omit", "text", "note", "retract", "until"),
 		Fax:     id,
 		Action:  action,
 		Version: r.seenVersions()[id],
@@ -42,6 +42,8 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 	case actionAssign:
 		base.Action = fax.ActionSend
 		base.Accounts, base.Departments = splitAssignees(splitList(r.PostFormValue("who")))
+	case fax.ActionAsk: // the colleague who has answered
+		base.Action, base.Accounts = fax.ActionSend, []string{base.ReplyTo}
 	case fax.ActionRetract:
 		base.Comment, base.Text = r.field("retract"), ""
 	case fax.ActionPutAside:
@@ -58,6 +60,18 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 			return nil, fax.Errorf(fax.Outdated, "A colleague has acted in the meantime")
 		}
 	}
+	requests := make([]*fax.TaskRequest, len(ids))
+	for i, id := range ids {
+		one := base
+		one.ID, one.Fax, one.Version = formID(base.ID, id, nil), id, seen[id]
+		if action == fax.ActionDone && r.isAsked(base.List, id) { // its button is Return
+			one.Action = fax.ActionAnswer
+		}
+		requests[i] = &one
+	}
+	if err := r.addIntents(requests...); err != nil {
+		return nil, err
+	}
 	errs, slots := make([]error, len(ids)), make(chan struct{}, parallelActions)
 	var running sync.WaitGroup
 	for i, id := range ids {
@@ -65,16 +79,20 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 			errs[i] = fax.Errorf(fax.NotAllowed, "to pass a fax on to another department, open it and forward it")
 			continue
 		}
-		one := base
-		one.ID, one.Fax, one.Version = formID(base.ID, id, nil), id, seen[id]
 		slots <- struct{}{}
 		running.Go(func() {
-			errs[i] = r.visit.Act(r.Context(), one)
+			errs[i] = r.visit.Act(r.Context(), *requests[i])
 			<-slots
 		})
 	}
 	running.Wait()
 	return taskResults(ids, errs)
+}
+
+// isAsked reports whether the user holds a question about a fax.
+func (r *request) isAsked(list fax.List, id string) bool {
+	work, _ := r.visit.Work(r.Context(), list, id, "") // the action reports the error
+	return work.Asked && work.Can(fax.ActionDone)
 }
 
 // taskResults returns an error if all requests have failed, or if the outcome of one is unknown.
@@ -108,21 +126,22 @@ func (r *request) undoOf(id string, action fax.Action) fax.Action {
 	return outcomes[action].undo
 }
 
-// describeAction names the user's last action on a fax as its timeline does, which says who has it now.
-func (r *request) describeAction(id string, action fax.Action) string {
+// lastEntry returns the timeline's entry for the action that the user has just applied to a fax. Without one, the
+// result has only the action.
+func (r *request) lastEntry(id string, action fax.Action) fax.TimelineEntry {
+	work, _ := r.visit.Work(r.Context(), "", id, "") // the user may have lost the fax
+	for _, e := range slices.Backward(work.Timeline) {
+		if e.By == r.session().Account && (e.Action != fax.ActionNote || action == fax.ActionNote) {
+			return e
+		}
+	}
 	if action == actionAssign {
 		action = fax.ActionSend
 	}
-	work, _ := r.visit.Work(r.Context(), "", id, "") // the user may have lost the fax
-	for _, e := range slices.Backward(work.Timeline) {
-		if e.Action == action && e.By == r.session().Account {
-			return r.describeEntry(e)
-		}
-	}
-	return r.describeEntry(fax.TimelineEntry{Action: action})
+	return fax.TimelineEntry{Action: action}
 }
 
-// comment handles the buttons of the comment field. The default is a reply, if the user can make one.
+// comment handles the buttons of the comment field. The default returns the fax if the user was asked.
 func (r *request) comment() error {
 	id, action := r.PathValue("id"), fax.Action(r.field("do"))
 	switch {
@@ -136,8 +155,8 @@ func (r *request) comment() error {
 			return err
 		}
 		action = fax.ActionNote
-		if work.Can(fax.ActionReply) {
-			action = fax.ActionReply
+		if work.Asked {
+			action = fax.ActionAnswer
 		}
 	}
 	return r.triageFaxes(action, []string{id})

@@ -54,7 +54,7 @@ func TestOutdatedFormAsksAndKeepsInput(t *testing.T) {
 		want       fax.Action
 	}{
 		{"/fax/one/comment", "do=done", fax.ActionDone},
-		{"/fax/one/forward", "who=ana", fax.ActionSend},
+		{"/fax/one/forward", "who=ana", fax.ActionAsk},
 		{"/triage", "do=put-aside&fax=one&until=" + time.Now().AddDate(0, 0, 3).Format(time.DateOnly), fax.ActionPutAside},
 	} {
 		c, b := newTeam(t)
@@ -92,7 +92,7 @@ func TestTakeOverAsks(t *testing.T) {
 	equal(t, strings.Contains(b.get("/fax/one").Body.String(), "Taken over from ana"), true)
 }
 
-func TestCommentRepliesByDefault(t *testing.T) {
+func TestCommentReturnsByDefault(t *testing.T) {
 	c, b := newTeam(t)
 	posts := func(form string, want fax.Action) {
 		t.Helper()
@@ -102,7 +102,7 @@ func TestCommentRepliesByDefault(t *testing.T) {
 	posts("text=Nobody+asked", fax.ActionNote)
 	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionSend, Accounts: []string{"clerk"}})
 	posts("text=Looking&do=note", fax.ActionNote)
-	posts("text=Penicillin", fax.ActionReply)
+	posts("text=Penicillin", fax.ActionAnswer)
 	posts("retract="+c.lastEntry("one").Comment.ID, fax.ActionRetract)
 	equal(t, strings.Contains(b.get("/fax/one").Body.String(), "Penicillin"), false)
 }
@@ -169,7 +169,7 @@ func TestRowNamesOnlyWhoFinished(t *testing.T) {
 	b.submit("/fax/one/forward", "who=ana")
 	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionDone, Text: "Call her"})
 	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionRetract, Comment: c.lastEntry("one").Comment.ID})
-	equal(t, regexp.MustCompile(`\(withdrawn\)|Answer from`).FindString(b.get("/todo").Body.String()), "")
+	equal(t, regexp.MustCompile(`\(withdrawn\)|Call her`).FindString(b.get("/todo").Body.String()), "")
 	b.submit("/triage", "do=done&fax=one")
 	c.act(fax.TaskRequest{Fax: "two", Action: fax.ActionDone})
 	equal(t, matches(b.get("/all/faxes").Body.String(), `>Done by (.*?)<`), []string{"ana"})

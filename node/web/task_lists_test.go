@@ -51,8 +51,17 @@ func TestWaitingFilters(t *testing.T) {
 	equal(t, b.listed("/waiting?oldest=1"), ids[:2])
 	page := b.get("/waiting").Body.String()
 	equal(t, unescaped(page), false)
-	equal(t, matches(page, `title="Waiting for (.*?)"`), []string{"berg", "berg, weiss"})
+	equal(t, matches(page, `title="With (.*?)"`), []string{"berg", "berg, weiss"})
 	equal(t, len(matches(page, `id="row-(\w+)"[^>]* data-version="[^"]`)), 2)
-	equal(t, b.listed(matches(page, `class="chip" href="([^"]*)">weiss<`)[0]), ids[:1])
+	equal(t, b.listed(matches(page, `class="chip" href="([^"]*)">weiss \(1\)<`)[0]), ids[:1])
 	equal(t, b.listed(matches(page, `class="chip" href="([^"]*)">R&amp;D<`)[0]), ids[1:2])
+}
+
+func TestInboxListsOwnFaxes(t *testing.T) {
+	c, b := newTeam(t)
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionAsk, Accounts: []string{"clerk"}})
+	own := matches(b.get("/todo").Body.String(), `class="chip" href="([^"]*)">With you<`)[0]
+	equal(t, b.listed(own), []string{"one"})
+	b.submit("/triage", "do=release&fax=one")
+	equal(t, len(b.listed(own)), 0)
 }

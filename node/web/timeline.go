@@ -16,8 +16,10 @@ type workView struct {
 	Seen          string // the value of seenField
 	Holders       []badge
 	Older, Latest []timelineRow
-	ReplyName     string
-	Asked         bool       // a colleague waits for the user
+	ReturnName    string // of Work.ReturnsTo
+	Answerer      string // the name of Work.ReplyTo, if the user's task has come back from that colleague
+	HandedOver    bool   // to the user
+	Choices       []holderChoice
 	Failed        fax.Filing // the newest failed filing that has not been repeated
 }
 
@@ -34,16 +36,20 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 	if err != nil {
 		return workView{}, err
 	}
-	v := workView{Work: work, Seen: versions{id: work.Version}.String()}
-	if work.Can(fax.ActionReply) {
-		v.ReplyName = r.personName(work.ReplyTo)
+	v := workView{Work: work, Seen: versions{id: work.Version}.String(), ReturnName: r.partyNames(work.ReturnsTo)}
+	if work.Intents {
+		v.Choices = r.holderChoices(work.TakesFrom, work.Tasks)
 	}
 	r.addFilings(&v, id)
 	for _, task := range work.Tasks {
 		if task.Destination != "" {
 			continue
 		}
-		v.Asked = v.Asked || task.Mine && len(task.Askers) > 0
+		v.HandedOver = v.HandedOver || task.Mine && task.HandedOver && !work.Asked
+		back := task.Turn.Reason == fax.TurnAnswered || task.Turn.Reason == fax.TurnReturned
+		if task.Mine && back && work.ReplyTo != "" && task.Turn.By == work.ReplyTo {
+			v.Answerer = r.personName(work.ReplyTo)
+		}
 		if len(work.Timeline) > 0 || len(work.Tasks) > 1 || !task.Mine || task.Deputy+task.For != "" { // a new fax needs no bar
 			v.Holders = append(v.Holders, r.describeHolder(task))
 		}
@@ -83,7 +89,9 @@ func (r *request) describeHolder(task fax.Task) badge {
 	if task.Deputy != "" {
 		facts = append(facts, r.T("deputy: %s", r.personName(task.Deputy)))
 	}
-	if len(task.Askers) > 0 {
+	if task.HandedOver {
+		facts = append(facts, r.T("handed over#holder"))
+	} else if len(task.Askers) > 0 {
 		facts = append(facts, r.T("asked by %s", r.partyNames(task.Askers)))
 	}
 	if task.For != "" {
@@ -94,15 +102,6 @@ func (r *request) describeHolder(task fax.Task) badge {
 	}
 	b.More = strings.Join(facts, " · ")
 	return b
-}
-
-// partyNames lists accounts and @departments.
-func (r *request) partyNames(parties []string) string {
-	names := make([]string, len(parties))
-	for i, party := range parties {
-		names[i] = r.personName(party)
-	}
-	return strings.Join(names, ", ")
 }
 
 func (r *request) timelineRows(entries []fax.TimelineEntry) (rows []timelineRow) {
@@ -136,7 +135,10 @@ func (r *request) timelineRows(entries []fax.TimelineEntry) (rows []timelineRow)
 // entryTexts names each action, without and with its object.
 var entryTexts = map[fax.Action][2]string{
 	fax.ActionTake:        {msg("Taken#timeline"), msg("Taken over from %s")},
-	fax.ActionDone:        {msg("Done#tray"), msg("Done, and returned to %s")},
+	fax.ActionDone:        {msg("Done#tray"), msg("Returned to %s")},
+	fax.ActionAnswer:      {msg("Returned#timeline"), msg("Returned to %s")},
+	fax.ActionAsk:         {msg("Asked#timeline"), msg("Asked %s")},
+	fax.ActionHandOver:    {msg("Handed over#timeline"), msg("Handed over to %s")},
 	fax.ActionRelease:     {msg("Given back"), msg("Given back to %s")},
 	fax.ActionReopen:      {msg("Reopened")},
 	fax.ActionJunk:        {msg("Marked as junk"), msg("Given back to %s")},
@@ -144,8 +146,8 @@ var entryTexts = map[fax.Action][2]string{
 	fax.ActionRestore:     {msg("Restored")},
 	fax.ActionRecall:      {msg("Taken back")},
 	fax.ActionWithdraw:    {msg("Taken back"), msg("Taken back from %s")},
-	fax.ActionSend:        {msg("Forwarded"), msg("Handed over to %s")},
-	fax.ActionPassOn:      {msg("Forwarded"), msg("Passed on to %s")},
+	fax.ActionSend:        {msg("Sent#timeline"), msg("Sent to %s#colleague")},
+	fax.ActionPassOn:      {msg("Passed on#timeline"), msg("Passed on to %s")},
 	fax.ActionReply:       {msg("Replied"), msg("Replied to %s")},
 	fax.ActionNote:        {msg("Note#handover")},
 	fax.ActionRetract:     {msg("Comment withdrawn")},
@@ -156,7 +158,7 @@ var entryTexts = map[fax.Action][2]string{
 	fax.ActionSplit:       {msg("Split into separate faxes")},
 	fax.ActionCopyPages:   {msg("Pages copied to a separate fax")},
 	fax.ActionUndo:        {msg("Undone#timeline")},
-	fax.ActionFaxOn:       {msg("Forwarded"), msg("Faxed to %s")},
+	fax.ActionFaxOn:       {msg("Faxed#timeline"), msg("Faxed to %s")},
 	fax.ActionFaxReply:    {msg("Replied by fax")},
 	fax.ActionClaimReply:  {msg("Took over the prepared reply")},
 	fax.ActionReplyFailed: {msg("The reply failed")},
@@ -181,6 +183,9 @@ func (r *request) describeEntry(e fax.TimelineEntry) string {
 	}
 	if object == "" || texts[1] == "" {
 		return r.T(texts[0])
+	}
+	if len(e.From) > 0 {
+		return r.T("%s (taken over from %s)", r.T(texts[1], object), r.partyNames(e.From))
 	}
 	return r.T(texts[1], object)
 }

@@ -1,7 +1,10 @@
 package web
 
 import (
+	"cmp"
+	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -43,7 +46,7 @@ var outcomes = map[fax.Action]struct {
 	actionWithdraw:    {msg("%d fax recalled.|%d faxes recalled."), ""},
 	fax.ActionTake:    {msg("%d fax taken.|%d faxes taken."), fax.ActionRelease},
 	fax.ActionRelease: {msg("%d fax given back.|%d faxes given back."), fax.ActionTake},
-	actionAssign:      {msg("%d fax forwarded.|%d faxes forwarded."), fax.ActionRecall},
+	actionAssign:      {msg("%d fax sent.|%d faxes sent."), fax.ActionRecall},
 	fax.ActionRecall:  {msg("%d fax recalled.|%d faxes recalled."), ""},
 	fax.ActionUndo:    {msg("%d fax restored.|%d faxes restored."), ""},
 	fax.ActionRead:    {msg("%d fax marked as read.|%d faxes marked as read."), fax.ActionUnread},
@@ -61,6 +64,10 @@ type triageResponse struct {
 // their IDs with spaces, because the number of form fields is limited.
 func (r *request) triage() error {
 	action, ids := fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " "))
+	if action == fax.ActionHandOver { // the second button of the dialog
+		action = actionAssign
+		r.PostForm.Set(intentField, string(fax.ActionHandOver))
+	}
 	if action == actionAssign && len(ids) > 0 {
 		return r.forwardSelected(ids)
 	}
@@ -106,16 +113,41 @@ func (r *request) triageFaxes(action fax.Action, ids []string) error {
 	if len(response.Faxes) > 0 && slices.Contains(taskActions, action) {
 		response.Undo = r.undoOf(response.Faxes[0], action)
 	}
-	if subject != "" {
-		if slices.Contains(taskActions, action) {
-			response.Text = r.describeAction(ids[0], action)
-		}
+	switch {
+	case subject != "" && slices.Contains(taskActions, action):
+		response.Text = r.T("“%s”: %s", subject, r.describeEntry(r.lastEntry(ids[0], action)))
+	case subject != "":
 		response.Text = r.T("“%s”: %s", subject, response.Text)
+	case action == fax.ActionDone || action == actionAssign:
+		response.Text = cmp.Or(r.summarizeEntries(response.Faxes, action), response.Text)
+	}
+	if action == fax.ActionNote && mention.MatchString(r.postedComment()) {
+		response.Text += ". " + r.T("A name in a note reaches nobody. To reach a colleague, choose Send to.")
 	}
 	if len(refusals) > 0 {
 		response.Text = r.Join(response.Text, r.T("%d fax was left as it is: %s|%d faxes were left as they are: %s", len(refusals), r.Sentence(refusals[0])))
 	}
 	return r.json(response)
+}
+
+// mention matches a word such as "@khan".
+var mention = regexp.MustCompile(`(^|\s)@\pL`)
+
+// summarizeEntries says where an action has moved faxes, in the words of their timelines. It returns "" if it has moved none.
+func (r *request) summarizeEntries(ids []string, action fax.Action) (summary string) {
+	counts, moved := map[string]int{}, false
+	for _, id := range ids {
+		e := r.lastEntry(id, action)
+		counts[r.describeEntry(e)]++
+		moved = moved || len(e.To) > 0
+	}
+	if !moved {
+		return ""
+	}
+	for _, what := range slices.Sorted(maps.Keys(counts)) {
+		summary = r.Join(summary, r.T("%s: %d fax.|%s: %d faxes.", what, counts[what]))
+	}
+	return summary
 }
 
 // outcome returns the line that reports an action, and the action that undoes it. The action has

@@ -3,15 +3,15 @@ package drawers
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
-// Assignees returns up to limit names that contain text and to which the caller may assign a
-// received fax. The names of departments come first and start with @. An account also
-// matches by its full name.
+// Assignees returns up to limit names that text may mean and to which the caller may assign a
+// received fax; see search.NameMatcher.
+// The names of departments come first and start with @. An account also matches by its full name.
 func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (names []string, err error) {
 	if _, err := d.ReceivedFax(ctx, id); err != nil {
 		return nil, err
@@ -24,8 +24,9 @@ func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (nam
 	if err != nil {
 		return nil, err
 	}
+	fits := search.NameMatcher(text)
 	offer := func(name, fullName string, accounts, departments []string) {
-		if len(names) < limit && strings.Contains(fax.Fold(name+"\n"+fullName), fax.Fold(text)) {
+		if len(names) < limit && fits(name+" "+fullName) {
 			if err := d.checkRecipient(ctx, id, accounts, departments); err == nil {
 				names = append(names, name)
 			}

@@ -54,7 +54,7 @@ func (d Drawers) History(ctx context.Context, id string) (history []fax.Activity
 		if detailed {
 			shown.Detail, shown.DetailCode, shown.Values = e.Detail, e.DetailCode, e.Values
 		} else if e.Actor().ID != 0 {
-			shown.Values = &fax.ActivityValues{Actor: e.Actor()}
+			shown.Values = &fax.ActivityValues{Actor: e.Actor(), Intent: e.Values.Intent}
 		}
 		history = append(history, shown)
 		if first || len(history) == maxHistory {

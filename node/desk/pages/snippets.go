@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -45,10 +46,14 @@ func readingAndSnippet(item fax.Item) (*fax.Document, **fax.Snippet) {
 // AddPreviews implements fax.Query.Preview. index may be nil.
 func AddPreviews(index *search.TextIndex, items []fax.Item) {
 	for _, item := range items {
-		if reading, snippet := readingAndSnippet(item); reading != nil && *snippet == nil {
-			if line, caption := index.Describe(search.TextKeyOf(reading.Hash)); line != "" {
-				*snippet = &fax.Snippet{Before: line, Heading: caption.Heading, Person: caption.Person}
-			}
+		reading, snippet := readingAndSnippet(item)
+		if reading == nil {
+			continue
+		}
+		if line, caption := index.Describe(search.TextKeyOf(reading.Hash)); line != "" {
+			s := *cmp.Or(*snippet, &fax.Snippet{Before: line}) // a search hit stays
+			s.Line, s.Heading, s.Person = line, caption.Heading, caption.Person
+			*snippet = &s
 		}
 	}
 }

@@ -41,3 +41,16 @@ func (p People) SetDeputyOf(ctx context.Context, name string, deputy fax.Deputy)
 	}
 	return err
 }
+
+// EmptiedByLeave returns the departments in which nobody is present during a person's leave. The caller must be that person,
+// an administrator or the person's helpdesk.
+func (p People) EmptiedByLeave(ctx context.Context, name string) ([]string, error) {
+	a, err := p.WhoFor(access.NoScope, 0)
+	if err == nil && fax.Fold(a.Name) != fax.Fold(name) {
+		_, err = p.managerOf(ctx, name)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.Ledger.EmptiedByLeave(name, access.Now())
+}

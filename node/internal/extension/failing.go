@@ -31,15 +31,15 @@ func (Unsupported) ReleaseUpload(ctx, string) error { return errMissing }
 func (Unsupported) SubmitReply(ctx, string, fax.Order) (fax.Job, error) {
 	return *new(fax.Job), errMissing
 }
-func (Unsupported) SendsFor(ctx, string) ([]string, error)     { return *new([]string), errMissing }
-func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)    { return *new(fax.Job), errMissing }
-func (Unsupported) Unsend(ctx, string, *fax.Draft) error       { return errMissing }
-func (Unsupported) Draft(ctx, string) (fax.Draft, error)       { return *new(fax.Draft), errMissing }
-func (Unsupported) SaveDraft(ctx, fax.Draft) error             { return errMissing }
-func (Unsupported) AutosaveDraft(ctx, fax.Draft) error         { return errMissing }
-func (Unsupported) HandOver(ctx, string, string, string) error { return errMissing }
-func (Unsupported) ClaimReply(ctx, string) (string, error)     { return *new(string), errMissing }
-func (Unsupported) RecallDraft(ctx, string) error              { return errMissing }
+func (Unsupported) SendsFor(ctx, string) ([]string, error)                  { return *new([]string), errMissing }
+func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)                 { return *new(fax.Job), errMissing }
+func (Unsupported) Unsend(ctx, string, *fax.Draft) error                    { return errMissing }
+func (Unsupported) Draft(ctx, string) (fax.Draft, error)                    { return *new(fax.Draft), errMissing }
+func (Unsupported) SaveDraft(ctx, fax.Draft) error                          { return errMissing }
+func (Unsupported) AutosaveDraft(ctx, fax.Draft) error                      { return errMissing }
+func (Unsupported) HandOverWith(ctx, string, string, fax.TaskRequest) error { return errMissing }
+func (Unsupported) ClaimReply(ctx, string) (string, error)                  { return *new(string), errMissing }
+func (Unsupported) RecallDraft(ctx, string) error                           { return errMissing }
 func (Unsupported) InternalRecipient(ctx, string, string) (fax.Colleague, error) {
 	return *new(fax.Colleague), errMissing
 }

@@ -75,6 +75,8 @@ func (Unsupported) RoutingRules(ctx) ([]fax.RoutingRule, error)               { 
 func (Unsupported) Drafts(ctx) ([]fax.Draft, error)                           { return nil, nil }
 func (Unsupported) HandedDrafts(ctx) ([]fax.Draft, error)                     { return nil, nil }
 func (Unsupported) TaskFilters(ctx, bool) (fax.TaskFilters, error)            { return fax.TaskFilters{}, nil }
+func (Unsupported) Forecast(ctx, fax.TaskRequest) (fax.Forecast, error)       { return fax.Forecast{}, nil }
+func (Unsupported) EmptiedByLeave(ctx, string) ([]string, error)              { return nil, nil }
 func (Unsupported) CountInbox(ctx) (fax.InboxCount, error)                    { return fax.InboxCount{}, nil }
 func (Unsupported) Replies(ctx, string) ([]fax.Reply, error)                  { return nil, nil }
 func (Unsupported) DiscardDraft(ctx, string) error                            { return nil }

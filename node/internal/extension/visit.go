@@ -47,7 +47,7 @@ type Visit interface {
 	SaveDraft(ctx context.Context, d fax.Draft) error
 	AutosaveDraft(ctx context.Context, d fax.Draft) error
 	DiscardDraft(ctx context.Context, id string) error
-	HandOver(ctx context.Context, draft, colleague, note string) error
+	HandOverWith(ctx context.Context, draft, colleague string, r fax.TaskRequest) error
 	ClaimReply(ctx context.Context, faxID string) (draftID string, err error)
 	RecallDraft(ctx context.Context, id string) error
 	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
@@ -77,6 +77,7 @@ type Visit interface {
 	TaskFilters(ctx context.Context, waiting bool) (fax.TaskFilters, error)
 	Work(ctx context.Context, list fax.List, id, since string) (fax.Work, error)
 	Act(ctx context.Context, r fax.TaskRequest) error
+	Forecast(ctx context.Context, r fax.TaskRequest) (fax.Forecast, error)
 	File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, error)
 	Filings(ctx context.Context, id string) ([]fax.Filing, error)
 	UsableDestinations(ctx context.Context) ([]fax.FilingDestination, error)
@@ -132,6 +133,7 @@ type Visit interface {
 	AddPerson(ctx context.Context, a fax.NewAccount) error
 	SetHelpdesk(ctx context.Context, account string, departments []string) error
 	DeputyOf(ctx context.Context, account string) (d fax.Deputy, covers bool, err error)
+	EmptiedByLeave(ctx context.Context, account string) ([]string, error)
 	SetDeputyOf(ctx context.Context, account string, d fax.Deputy) error
 	AccountsWithoutDefault(ctx context.Context) ([]string, error)
 	DefaultDepartment(ctx context.Context, account string) (string, error)

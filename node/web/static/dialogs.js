@@ -137,9 +137,18 @@ const receiverField = ":is(#forward-to, #assign-to)";
 // chosenReceiver returns the offer (see forwardOffer in the server) that the form will submit, if any.
 export const chosenReceiver = form => one("[name=receiver]:checked", form)?.offer;
 
+const sendsSomePages = () => !!one("#forward [name=page]:checked") && !!one("#forward [name=page]:not(:checked)");
+const takesFromHolder = form => !!one("[name=holder]:checked", form) && !sendsSomePages();
+
 function describeReceiver(form) {
-  const offer = chosenReceiver(form);
-  one(".main", form).textContent = offer?.action ?? t("Send");
+  const offer = chosenReceiver(form), tools = one(".intent", form).parentElement, [first, second] = all(".intent", form);
+  const hints = offer?.hints?.[takesFromHolder(form) ? 1 : 0];
+  first.firstChild.textContent = offer?.action ?? t("Send");
+  first.lastChild.textContent = hints?.ask ?? "";
+  second.firstChild.textContent = offer?.handOver ?? "";
+  second.lastChild.textContent = hints?.handOver ?? "";
+  tools.classList.toggle("intents", !!offer?.handOver);
+  one(".holder-choices", form)?.toggleAttribute("hidden", !!offer && !offer.hints || sendsSomePages());
   form.classList.toggle("dials", !!offer?.dials);
   form.draft?.parentElement.toggleAttribute("hidden", !!offer?.dials);
   one("[data-away]", form).replaceChildren(offer?.away ?? "");
@@ -176,7 +185,7 @@ function highlightedColleague(field, offers) {
 }
 
 document.addEventListener("input", ({ target: field }) => {
-  if (field.matches("dialog [name=receiver]")) describeReceiver(field.form);
+  if (field.matches("dialog [name=receiver], #forward :is([name=holder], [name=page])")) describeReceiver(field.form);
   if (field.matches(receiverField)) { // only the server knows the namesakes of a destination
     const offers = all("datalist option", field.form).map(option => option.offer);
     showChoices(field.form, offers.some(o => o.files) ? [] : offers.filter(o => o.value === field.value));
@@ -195,7 +204,9 @@ document.addEventListener("offered", ({ target: field, detail }) => {
   showChoices(field.form, [...new Map([...detail.filter(o => o.typed), ...kept ? [kept] : []].map(o => [o.token, o])).values()], kept);
 });
 document.addEventListener("focusin", ({ target: field }) => {
-  if (field.id === "assign-to") field.dataset.find = `/fax/${new FormData(field.form).get("fax")}/recipients`;
+  if (field.id !== "assign-to") return;
+  const [id, several] = new FormData(field.form).getAll("fax");
+  field.dataset.find = `/fax/${id}/recipients?${new URLSearchParams({ list: field.form.list.value, ...several && { several: 1 } })}`;
 });
 
 document.addEventListener("reset", ({ target: form }) => { if (one(receiverField, form)) showChoices(form, []); });
@@ -205,12 +216,13 @@ document.addEventListener("reset", ({ target: form }) => { if (one(receiverField
 const focusComment = () => one("[open] :is(#forward-say, #assign-say)")?.focus();
 document.addEventListener("picked", ({ detail }) => { if (!detail.dials) focusComment(); });
 
-// Enter in the comment forwards a fax to colleagues, but never dials. Text with a digit may be a fax number, which
+// Enter in the comment asks colleagues, and with Shift hands over to them, but never dials. Text with a digit may be a fax number, which
 // needs the button unless a colleague is chosen. The server refuses to dial other text.
 let byEnter = false;
 document.addEventListener("keydown", e => {
   if (/^\S$/u.test(e.key) && !e.ctrlKey && !e.metaKey && !e.target.matches(":read-write, select")) focusComment();
   if (e.key !== "Enter" || e.isComposing || !e.target.matches("#forward-to, #forward-say, #assign-to, #assign-say")) return;
+  if (e.shiftKey && !e.repeat) return handOver(e);
   if (e.target.name === "who" && !chosenReceiver(e.target.form)?.files && one("#forward-say, #assign-say", e.target.form) || e.repeat) {
     e.preventDefault();
     return focusComment();
@@ -223,8 +235,18 @@ document.addEventListener("keydown", e => {
   byEnter = false;
 });
 
+// handOver presses the second button, unless the chosen receiver has none.
+function handOver(e) {
+  const form = e.target.form, receiver = chosenReceiver(form);
+  e.preventDefault();
+  if (receiver ? !receiver.handOver : /\p{N}/u.test(form.who.value)) return;
+  byEnter = true;
+  one(".second button", form).click();
+  byEnter = false;
+}
+
 document.addEventListener("click", e => {
-  if (e.detail > 1 && e.target.matches("#forward .main")) e.preventDefault(); // a double click leaves no time to read
+  if (e.detail > 1 && e.target.matches("#forward .intent button")) e.preventDefault(); // a double click leaves no time to read
 });
 
 document.addEventListener("submit", async e => {

@@ -23,9 +23,9 @@ function release() {
   for (const key of keys) if (held) held.push(key); else replay(key);
 }
 
-function replay(key) {
+function replay({ key, shiftKey }) {
   const target = document.activeElement;
-  if (!target.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }))) return;
+  if (!target.dispatchEvent(new KeyboardEvent("keydown", { key, shiftKey: shiftKey && key === "Enter", bubbles: true, cancelable: true }))) return;
   if (key === "Escape") one("dialog[open]")?.close();
   if (!isField(target)) return;
   if (key === "Enter" && target.matches(".comments input, #assign input, #rename input, #put-aside input")) return one("button:not([type])", target.closest("dialog, form")).click();
@@ -40,7 +40,7 @@ addEventListener("keydown", e => {
   if (!held || e.ctrlKey || e.metaKey) return;
   e.preventDefault();
   e.stopImmediatePropagation();
-  held.push(e.key);
+  held.push(e);
 }, true);
 
 // inPane returns a shortcut that waits until the pane shows the chosen fax.
@@ -108,7 +108,7 @@ const printPages = () => one("[data-print]")?.click();
 const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
-  g: press("[value=release]"), w: press("[value=resume], [commandfor=put-aside]"), "!": press("button[value$=urgent]"), h: inPane(showTimeline),
+  g: ifSelected("[value=release]", press("[value=release]")), w: press("[value=resume], [commandfor=put-aside]"), "!": press("button[value$=urgent]"), h: inPane(showTimeline),
   b: inPane(openFiling), o: press("[commandfor=correct]"), m: ifSelected("[value=junk]", press("button[value=junk]")),
   e: action("e", press("button[value=done]")), t: action("t", press("#take")), u: action("u"), "#": deleteFaxes, z: undo,
   f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one(".actions > [commandfor=forward], #marked .hand-over")?.click())), p: ifSelected("[formaction]", inPane(printPages)),

@@ -148,6 +148,8 @@ function showCount() {
   ticked = new Map(selected().map(row => [idOf(row), ticked.get(idOf(row)) ?? row.dataset.version]));
   const count = one("#selection output");
   if (count) count.textContent = t("%d selected", selected().length);
+  const finish = one("#finish-selected"), asked = selected().filter(row => one("[data-asked]", row)).length;
+  if (finish) finish.textContent = !asked ? t("Done#action") : asked === selected().length ? t("Return#selection") : t("Done, and return %d", asked);
 }
 
 // selectAll selects every fax of the list, or none. No action is possible until the last rows have loaded.
@@ -193,7 +195,7 @@ document.addEventListener("submit", e => {
   if (e.defaultPrevented || !form.matches("[action='/triage']") || button?.name !== "do") return;
   e.preventDefault();
   const dialog = button.closest("dialog"), ids = new FormData(form).getAll("fax");
-  if (ids.length && ["assign", "put-aside"].includes(button.value)) return submitDialog(button.value, form, dialog, ids);
+  if (ids.length && ["assign", "hand-over", "put-aside"].includes(button.value)) return submitDialog(button.value, form, dialog, ids);
   dialog?.close();
   if (ids.length) act(button.value, ids); else sayLost();
 });
@@ -201,14 +203,14 @@ document.addEventListener("submit", e => {
 function submitDialog(action, form, dialog, ids) {
   const fields = new Map(all(".field input:not([type=radio])", dialog).map(input => [input.name, input.value])), offer = chosenReceiver(form);
   if (offer) fields.set("who", offer.value).set("chosen", offer.token);
-  const leaves = action !== "assign" || /(^|[,;])\s*[^@\s,;]/.test(fields.get("who")); // a department only gets a copy
+  const leaves = action === "put-aside" || /(^|[,;])\s*[^@\s,;]/.test(fields.get("who")); // a department only gets a copy
   const request = send(action, ids, [listField(), ...fields]).then(outcome => {
     dialog.close();
     form.reset();
     return outcome;
   });
   one(".error", dialog).textContent = "";
-  awaitAction(leaves && action, ids, request, error => { one(".error", dialog).textContent = error.message; });
+  awaitAction(leaves && (action === "hand-over" ? "assign" : action), ids, request, error => { one(".error", dialog).textContent = error.message; });
 }
 
 // The dialog "Send to" has sent the fax in the pane.
@@ -223,15 +225,16 @@ document.addEventListener("sent", ({ detail }) => {
   if (actionBar()) advance(detail.left && (detail.assigned ? "assign" : "pass-on"), [detail.fax]);
 });
 
-// The fax stays open after a reply, because a Done that follows from habit would hit the next one.
+// The fax stays open after these buttons, because a Done that follows from habit would hit the next one.
 document.addEventListener("submit", e => {
   const form = e.target;
   if (e.defaultPrevented || form.id !== "comment-form") return;
   e.preventDefault();
   const { name, value } = e.submitter?.matches("button") ? e.submitter : one("button", form), ids = [one("#pane").dataset.fax];
   if (name === "retract") return report(send(name, ids, [[name, value]]));
-  if (value !== "reply" && value !== "note") return act(value, ids);
-  if (!hasComment()) return form.text.focus();
+  if (!["answer", "ask", "note"].includes(value)) return act(value, ids);
+  const pressed = e.submitter?.matches("button"); // not by Enter
+  if (!hasComment() && (value === "note" || !pressed)) return form.text.focus();
   report(sendWithComment(value));
   if (!phone.matches) (chosen()?.firstElementChild ?? one("#pane .desk")).focus({ preventScroll: true });
 });

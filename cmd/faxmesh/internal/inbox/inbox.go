@@ -241,7 +241,8 @@ to any colleague. Anything else requires the assign right, which does not let yo
 read the fax. FAX may be "latest", the newest received fax.
 
 A fax that you give to colleagues leaves "faxmesh search --todo". Their comment or
-failed reply brings it back. "faxmesh triage recall" undoes the handover.
+failed reply brings it back. "faxmesh triage recall" undoes the handover. To say
+yourself whether it comes back, use "faxmesh ask" or "faxmesh hand-over".
 
 With --from, a misdirected fax moves: that department loses it. For a member who
 may not give the fax away, --department alone does the same.`,

@@ -1,0 +1,141 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// The fields of a form that sends a fax to colleagues.
+const (
+	intentField  = "intent"  // hand-over, or else the form asks
+	holderField  = "holder"  // the holders who lose the fax
+	offeredField = "offered" // the holders about whom the user has decided
+)
+
+// intentHints says where a fax goes after each button of the "Send to" dialog.
+type intentHints struct {
+	Ask      string `json:"ask"`
+	HandOver string `json:"handOver"`
+}
+
+// labelIntents names the buttons of an offer of colleagues for the received fax id.
+func (r *request) labelIntents(o *forwardOffer, id string) {
+	list := fax.List(r.FormValue("list"))
+	work, _ := r.visit.Work(r.Context(), list, id, "") // sending reports the error
+	o.Action = r.T("Ask %s", o.Name)
+	if work.Intents {
+		o.HandOver = r.T("Hand over to %s", o.Name)
+	}
+	if r.Form.Has("several") { // each fax may have another home
+		hints := intentHints{r.T("The faxes come back"), r.T("%s takes your place", r.partyNames(o.receiver.accounts))}
+		o.Hints = [2]intentHints{hints, hints}
+		return
+	}
+	for i, holders := range [][]string{nil, work.TakesFrom} {
+		f, _ := r.visit.Forecast(r.Context(), fax.TaskRequest{Fax: id, List: list, Accounts: o.receiver.accounts, Holders: holders}) // likewise
+		if f.Returns {
+			o.Action, o.HandOver = r.T("Return to %s", r.partyNames(f.AfterAsk)), ""
+			return
+		}
+		o.Hints[i] = r.describeForecast(f, o.receiver.accounts)
+	}
+}
+
+func (r *request) describeForecast(f fax.Forecast, colleagues []string) intentHints {
+	names := r.partyNames(colleagues)
+	h := intentHints{r.T("Comes back to you"), r.T("%[1]s finishes it|%[1]s finish it", names, len(colleagues))}
+	if slices.ContainsFunc(f.AfterAsk, func(party string) bool { return !r.isUser(party) }) {
+		h.Ask = r.T("Comes back to %s", r.partyNames(f.AfterAsk))
+	}
+	if len(f.AfterHandOver) > 0 {
+		h.HandOver = r.T("%[1]s answers to %[2]s|%[1]s answer to %[2]s", names, r.partyNames(f.AfterHandOver), len(colleagues))
+	}
+	return h
+}
+
+// holderChoice is the box with which a sender takes a fax from one of its holders.
+type holderChoice struct {
+	Account, Name string
+	Ends          string // names the colleagues whose question ends with that
+	Ticked        bool
+}
+
+// holderChoices returns a box for each of the holders, which is ticked if there is only one.
+func (r *request) holderChoices(holders []string, tasks []fax.Task) (choices []holderChoice) {
+	for _, holder := range holders {
+		c := holderChoice{Account: holder, Name: r.personName(holder), Ticked: len(holders) == 1}
+		var askers []string
+		for _, t := range tasks {
+			if t.Holder == holder {
+				askers = append(askers, t.Askers...)
+			}
+		}
+		askers = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(askers))), r.isUser)
+		if len(askers) > 0 {
+			c.Ends = r.T("The question of %s ends.", r.partyNames(askers))
+		}
+		choices = append(choices, c)
+	}
+	return choices
+}
+
+// undecidedHolders is the error of a form that would leave a fax with colleagues whom the user has not seen.
+type undecidedHolders []holderChoice
+
+func (undecidedHolders) Error() string { return "a colleague has this fax" }
+
+// addIntents makes each request that sends a fax to colleagues an ask or a hand-over, as the posted form says. Beside
+// a node of the previous release, a question remains a fax.ActionSend. It may fail with undecidedHolders.
+func (r *request) addIntents(requests ...*fax.TaskRequest) error {
+	var undecided []string
+	var tasks []fax.Task
+	for _, q := range requests {
+		if q.Action != fax.ActionSend || len(q.Accounts) == 0 {
+			continue
+		}
+		work, _ := r.visit.Work(r.Context(), q.List, q.Fax, "") // the action reports the error
+		switch {
+		case r.field(intentField) == string(fax.ActionHandOver):
+			q.Action = fax.ActionHandOver
+		case work.Intents:
+			q.Action = fax.ActionAsk
+		}
+		if !work.Intents || len(q.Parts) > 0 {
+			continue
+		}
+		tasks = append(tasks, work.Tasks...)
+		for _, holder := range work.TakesFrom {
+			switch {
+			case fax.Names(r.PostForm[holderField], holder), fax.Names(q.Accounts, holder): // the latter gets the new intent
+				q.Holders = append(q.Holders, holder)
+			case !fax.Names(r.PostForm[offeredField], holder) && !fax.Names(undecided, holder):
+				undecided = append(undecided, holder)
+			}
+		}
+	}
+	if len(undecided) > 0 {
+		return cmp.Or(r.checkVersions(r.seenVersions()), error(undecidedHolders(r.holderChoices(undecided, tasks))))
+	}
+	return nil
+}
+
+// askAboutHolders lets the user choose the holders who lose the faxes of the posted form.
+func (r *request) askAboutHolders(holders undecidedHolders) error {
+	return r.confirmation(r.T("A colleague already has it"), confirmPage{Holders: holders, Proceed: r.T("Continue#holders")})
+}
+
+// partyNames lists accounts and @departments by the names that colleagues know.
+func (r *request) partyNames(parties []string) string {
+	names := make([]string, len(parties))
+	for i, party := range parties {
+		name, isDepartment := strings.CutPrefix(party, "@")
+		if !isDepartment {
+			name = r.personName(party)
+		}
+		names[i] = name
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,93 @@
+package web
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// newWard is newTeam with the doctors lee and khan, who are in no department.
+func newWard(t *testing.T) (*testCluster, *browser) {
+	c, b := newTeam(t)
+	c.AddPerson("lee", testPassword, fax.Individual)
+	c.AddPerson("khan", testPassword, fax.Individual)
+	return c, b
+}
+
+func (c *testCluster) holders(id string) (names []string) {
+	for _, task := range must(c.admin.Work(c.t.Context(), "", id, ""))(c.t).Tasks {
+		names = append(names, task.Holder)
+	}
+	return names
+}
+
+func TestOfferSaysWhereTheFaxGoes(t *testing.T) {
+	c, b := newWard(t)
+	offer := func(words string) []string {
+		var offers []forwardOffer
+		c.setUp(json.Unmarshal(b.get("/fax/one/recipients?words="+words).Body.Bytes(), &offers))
+		return []string{offers[0].Action, offers[0].Hints[0].Ask, offers[0].HandOver, offers[0].Hints[0].HandOver}
+	}
+	equal(t, offer("Dr.+Khan"), []string{"Ask khan", "Comes back to desk", "Hand over to khan", "khan finishes it"})
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionAsk, Accounts: []string{"clerk"}})
+	equal(t, offer("khan"), []string{"Ask khan", "Comes back to you", "Hand over to khan", "khan answers to desk"})
+	equal(t, offer("ana"), []string{"Return to desk", "", "", ""})
+}
+
+func TestSendToLeavesNoHolderUnasked(t *testing.T) {
+	for _, step := range []struct {
+		path, form string
+		asks       bool
+		want       []string
+	}{
+		{"/fax/one/forward", "who=khan&offered=lee&holder=lee", false, []string{"khan"}},
+		{"/fax/one/forward", "who=khan&offered=lee", false, []string{"lee", "khan"}},
+		{"/fax/one/forward", "who=khan", true, []string{"khan"}},
+		{"/triage", "do=hand-over&who=khan&fax=one&fax=two", true, []string{"khan"}},
+	} {
+		c, b := newWard(t)
+		c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionAsk, Accounts: []string{"lee"}})
+		w := b.post(step.path, fields(step.form))
+		if asks := w.Code == http.StatusPreconditionRequired; asks != step.asks {
+			t.Fatalf("%s: status %d\n%s", step.form, w.Code, w.Body)
+		}
+		if step.asks {
+			equal(t, matches(w.Body.String(), `checked><span>(.*?) <span class="soft">The question of ana ends`), []string{"Take it from lee"})
+			equal(t, c.holders("two"), []string{""})
+			b.submit(step.path, formIn(w, "question").Encode()+"&holder=lee")
+		}
+		equal(t, c.holders("one"), step.want)
+	}
+}
+
+// A task without an intent is shown as a question, so its Done must return it too.
+func TestDoneReturnsEveryQuestion(t *testing.T) {
+	c, b := newWard(t)
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionSend, Accounts: []string{"clerk"}})
+	c.act(fax.TaskRequest{Fax: "two", Action: fax.ActionHandOver, Accounts: []string{"clerk"}})
+	equal(t, matches(b.get("/fax/one").Body.String(), `value="answer">(.*?)<`), []string{"Return to desk"})
+	equal(t, matches(b.get("/fax/two").Body.String(), `class="hint">(A note.*?)<`), []string{"A note does not return this fax."})
+	b.submit("/triage", "do=done&fax=one&fax=two")
+	equal(t, c.lastEntry("one").To, []string{"@desk"})
+	equal(t, len(c.holders("two")), 0)
+}
+
+func TestIncompleteNameListsCandidates(t *testing.T) {
+	c, b := newWard(t)
+	c.AddPerson("khanna", testPassword, fax.Individual)
+	page := b.post("/fax/one/forward", fields("who=kha")).Body.String()
+	equal(t, matches(page, `name="receiver"[^>]*>(.*?)<`), []string{"Ask khan", "Ask khanna"})
+	equal(t, c.holders("one"), []string{""})
+}
+
+func TestDeputyPageWarnsOfEmptyDepartment(t *testing.T) {
+	c, b := newWard(t)
+	warns := func() bool { return strings.Contains(b.get("/me/deputy").Body.String(), "nobody of desk is present") }
+	b.submit("/me/deputy/set", "deputy=lee&first=2090-01-01&last=2090-01-10")
+	equal(t, warns(), false)
+	c.setUp(c.admin.SetDeputy(t.Context(), fax.Deputy{Account: "khan", From: 1, Until: 4e12}))
+	equal(t, warns(), true)
+}

@@ -55,7 +55,7 @@ func TestSendToLeavesNoHolderUnasked(t *testing.T) {
 			t.Fatalf("%s: status %d\n%s", step.form, w.Code, w.Body)
 		}
 		if step.asks {
-			equal(t, matches(w.Body.String(), `checked><span>(.*?) <span class="soft">The question of ana ends`), []string{"Take it from lee"})
+			equal(t, matches(w.Body.String(), `checked><span>(.*?)<br> <span class="soft">The question of ana ends`), []string{"Take it from lee"})
 			equal(t, c.holders("two"), []string{""})
 			b.submit(step.path, formIn(w, "question").Encode()+"&holder=lee")
 		}

@@ -110,19 +110,22 @@ func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 		return warnBadge(r.T("Given back by %s for %s", from, r.personName(t.For)))
 	case t.Turn.Reason == fax.TurnReturned:
 		return warnBadge(r.T("Given back by %s", from))
-	case t.Turn.Reason == fax.TurnHanded && t.HandedOver:
-		return badge{Colour: "soft", Sign: "forward", Text: r.T("Handed over by %s", from)}
+	}
+	b := badge{Sign: "forward"}
+	switch answered := t.Turn.Reason == fax.TurnAnswered; {
+	case answered && forColleague:
+		b = badge{Sign: "reply", Text: r.T("Returned by %s for %s", from, r.personName(t.For))}
+	case answered:
+		b = badge{Sign: "reply", Text: r.T("Returned by %s", from)}
+	case t.HandedOver:
+		b.Text = r.T("Handed over by %s", from)
 	case t.Turn.Reason == fax.TurnHanded && len(t.Askers) > 0:
-		return badge{Colour: "soft", Sign: "forward", Text: r.T("Asked by %s#row", from)}
-	case t.Turn.Reason != fax.TurnAnswered:
+		b.Text = r.T("Asked by %s#row", from)
+	default:
 		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", from)}
 	}
-	text := r.T("Returned by %s", from)
-	if forColleague {
-		text = r.T("Returned by %s for %s", from, r.personName(t.For))
+	if newest.By == t.Turn.By && (newest.At >= t.Turn.At || b.Sign == "reply") {
+		b.Text += ": " + newest.Text
 	}
-	if newest.By == t.Turn.By {
-		text += ": " + newest.Text
-	}
-	return badge{Sign: "reply", Text: text}
+	return b
 }

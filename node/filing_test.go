@@ -225,3 +225,32 @@ func TestFilingIsAnnounced(t *testing.T) {
 		}
 	})
 }
+
+// A paper is filed under the wrong name, and then corrected. The wrong name still leads to it and its batch.
+func TestReportOfAMisfiledPaper(t *testing.T) {
+	ground.Long(t)
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(receiver.Close)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		to := fax.FilingDestination{Kind: fax.KindWebhook, Address: receiver.URL}
+		c := w.newFilingClerk(fax.FilingDestinationChange{FilingDestination: to})
+		must(0, c.Viewed(t.Context(), c.id))(t)
+		other, wrong := c.file(1, "Other"), c.file(2, "Wrong")
+		c.await(other, fax.DeliveryDone)
+		c.await(wrong, fax.DeliveryDone)
+		right := fax.Paper{Destination: "records", Fields: map[string]string{"Name": "Right"}}
+		must(c.File(t.Context(), fax.FilingRequest{Fax: wrong.Fax, Papers: []fax.Paper{right}, Confirm: true}))(t)
+		waitFor(t, "it is corrected", func() bool { return must(c.Filings(t.Context(), wrong.Fax))(t)[1].State == fax.DeliveryDone })
+		must(c.Triage(t.Context(), fax.ActionDone, []string{wrong.Fax}))(t)
+		must(c.Delete(t.Context(), c.id, true))(t)
+		time.Sleep(time.Minute) // for the entries, in virtual time
+
+		var got []string
+		for _, row := range must(c.Disclosures(t.Context(), disclosure.Query{Words: "wrong", Searched: true}))(t).Rows {
+			got = append(got, row.What+" "+strings.NewReplacer(c.id, "batch", wrong.Fax, "paper").Replace(row.Object))
+		}
+		if want := "view batch, split batch, hand-out paper, hand-out paper"; strings.Join(got, ", ") != want {
+			t.Errorf("the report has %q, want %q", got, want)
+		}
+	})
+}

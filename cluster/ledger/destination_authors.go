@@ -90,6 +90,18 @@ func (d *delta) dropWebhooksOfProgram(a *accountRecord, s stamp) error {
 	return nil
 }
 
+// WebhooksOfProgram returns the names of the destinations that belong to the named application.
+func (l *Ledger) WebhooksOfProgram(account string) ([]string, error) {
+	return query(l.view, func(d *delta) (names []string) {
+		for _, r := range all[destinationRecord](d, inDestinations) {
+			if d.owningProgram(r) != nil && fax.Fold(r.Owner()) == fax.Fold(account) {
+				names = append(names, r.Name)
+			}
+		}
+		return names
+	})
+}
+
 // activeDestinations returns the destinations that are not suspended.
 func (d *delta) activeDestinations() []destinationRecord {
 	return slices.DeleteFunc(all[destinationRecord](d, inDestinations), d.suspended)

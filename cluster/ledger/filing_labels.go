@@ -66,3 +66,35 @@ func (d *delta) relabelStrays() {
 		}
 	}
 }
+
+// FiledUnder returns the IDs of the received faxes that were ever filed with a value, ignoring case. It reads all of them.
+func (l *Ledger) FiledUnder(value string) (ids []string, err error) {
+	hasValue := func(r filingRecord) bool {
+		return slices.ContainsFunc(r.Fields, func(v fax.FieldValue) bool { return strings.EqualFold(v.Value, value) })
+	}
+	for next := "\x00"; next != "" && err == nil; {
+		err = inspect(l.view, func(d *delta) {
+			c := d.state.cursor(inReceived)
+			id, _ := c.Seek([]byte(next))
+			for i := 0; id != nil && i < MaxList; i++ {
+				if slices.ContainsFunc(orZero(load[receivedRecord](d, inReceived, string(id))).Filings, hasValue) {
+					ids = append(ids, string(id))
+				}
+				id, _ = c.Next()
+			}
+			next = string(id)
+		})
+	}
+	return ids, err
+}
+
+// LabelsWithoutFields returns the labels of a received fax, except those that show filed values.
+func (l *Ledger) LabelsWithoutFields(id string) ([]string, error) {
+	return query(l.view, func(d *delta) []string {
+		f := orZero(load[receivedRecord](d, inReceived, id))
+		for _, r := range f.Filings { // a copy in another destination has other fields
+			f.Filings = append(slices.Clip(f.Filings), filingRecord{Filing: fax.Filing{Fields: r.SurplusFields}})
+		}
+		return f.labelsWithoutFields()
+	})
+}

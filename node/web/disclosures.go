@@ -43,20 +43,25 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 		}
 	}
 	q := disclosure.Query{Faxes: splitList(strings.Join(strings.Fields(r.term("fax")), ",")), Number: r.term("number"), Account: r.term("who"), From: r.dayStart("first", 0), Until: r.dayStart("last", 1)}
+	unmatched := false
 	if words := r.term("search"); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
 		exact, near, err := r.faxesWith(words)
 		if err != nil {
 			return nil, nil, err
 		}
-		q.Faxes, q.Searched = append(q.Faxes, exact...), true
+		q.Found = slices.DeleteFunc(exact, func(id string) bool { return slices.Contains(q.Faxes, id) })
+		q.Faxes, q.Words, q.Searched = append(q.Faxes, q.Found...), words, true
 		near = slices.DeleteFunc(near, func(id string) bool { return slices.Contains(q.Faxes, id) })
 		incomplete, _ := r.visit.TextIndexIncomplete(r.Context()) // the search has checked the rights
 		warn(incomplete, r.T("This server has not indexed the text of all faxes yet, so the search may miss some. Search again later."))
 		warn(!r.session().Rights.Has(fax.MaySeeAll), r.T("The search covers only the faxes that you may see."))
 		warn(len(near) > 0, r.T("These faxes have similar words, and are left out unless you add their IDs: %s", strings.Join(near, " ")))
-		warn(len(exact) == 0, r.T("Nothing is on record for: %s. Check the spelling.", words))
+		unmatched = len(exact) == 0
 	}
 	report, err := r.visit.Disclosures(r.Context(), q)
+	warn(unmatched && !report.Filed, r.T("Nothing is on record for: %s. Check the spelling.", q.Words))
+	warn(len(report.Partial) > 0,
+		r.T("Other pages of these faxes are left out unless you add their IDs: %s", strings.Join(report.Partial, " ")))
 	warn(len(report.Unknown) > 0, r.T("Nothing is on record for: %s. Check the spelling.", strings.Join(report.Unknown, ", ")))
 	warn(len(report.Away) > 0, r.T("The latest entries of disconnected servers are missing: %s.", strings.Join(report.Away, ", ")))
 	warn(report.Expired != 0, r.T("Entries up to %s have expired.", report.Expired.Time().In(r.Zone).Format(time.DateOnly)))

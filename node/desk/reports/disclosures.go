@@ -2,6 +2,7 @@ package reports
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -10,8 +11,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
-// Disclosures reports who saw the selected faxes or their copies, or what a person saw. The report
-// is itself recorded. A query that selects nothing only checks the caller's rights.
+// Disclosures reports who saw the selected faxes, their copies or their batches, or what a person saw.
+// The report is itself recorded. A query that selects nothing only checks the caller's rights.
 func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report disclosure.Report, err error) {
 	a, err := r.Auditor()
 	if err != nil || !q.ByFax() && q.Account == "" {
@@ -23,9 +24,24 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	if _, err := r.Freshen(ctx, "report"); err != nil {
 		return report, err
 	}
+	var filed []string
+	if q.Words != "" && a.Rights.Has(fax.MaySeeAll) { // a search misses the values of a filing that was corrected
+		if filed, err = r.Ledger.FiledUnder(naming.Composed(q.Words)); err != nil {
+			return report, err
+		}
+		isFiled := func(id string) bool { return slices.Contains(filed, id) }
+		q.Found = slices.DeleteFunc(slices.Clone(q.Found), isFiled)
+		q.Faxes = append(slices.DeleteFunc(slices.Clone(q.Faxes), isFiled), filed...)
+	}
 	q.Account = naming.Composed(q.Account)
 	mail, _ := r.Ledger.MailAccount(q.Account) // a deleted account has entries, but no address
 	trace := disclosure.NewTrace(q, mail.Address)
+	if trace.Webhooks, err = r.Ledger.WebhooksOfProgram(q.Account); err != nil {
+		return report, err
+	}
+	if err := trace.AddBatches(ctx, r.Record.Scan); err != nil {
+		return report, err
+	}
 	if err := r.Record.Scan(ctx, trace); err != nil {
 		return report, err
 	}
@@ -35,6 +51,7 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	if _, _, err := r.Ledger.Account(q.Account); err != nil && q.Account != "" && len(report.Rows) == 0 {
 		report.Unknown = append(report.Unknown, q.Account)
 	}
+	report.Filed = len(filed) > 0
 	resets := disclosure.NewResets(report.Rows)
 	if err := r.Record.Scan(ctx, resets); err != nil {
 		return report, err

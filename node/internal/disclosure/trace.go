@@ -15,7 +15,9 @@ const MaxRows = 200_000
 
 // A Query selects disclosures by fax, by person, or both.
 type Query struct {
-	Faxes       []string // unabbreviated IDs; their copies are included
+	Faxes       []string // unabbreviated IDs; their copies are included, and the batches that they were split from
+	Found       []string // those of Faxes that only a search has selected
+	Words       string   // of the search; adds the faxes that were ever filed under this value
 	Number      string   // adds the faxes that came from this number or went to it
 	Searched    bool     // Faxes includes the results of a search, which may be none
 	Account     string
@@ -37,6 +39,8 @@ type Row struct {
 type Report struct {
 	Rows     []Row      // oldest first
 	Unknown  []string   // faxes, a number or an account of the query that are not on record
+	Partial  []string   // faxes of Query.Found that count only with the pages of their found parts
+	Filed    bool       // a fax was filed under Query.Words
 	Lost     bool       // archived entries that may matter are on no node
 	Expired  fax.Millis // if not 0, entries up to this time have been deleted
 	Textless int        // for a search, the stored faxes whose text has not been read
@@ -50,18 +54,30 @@ type Report struct {
 // copies by the entries that made them, and so needs none of the faxes to exist.
 type Trace struct {
 	Query
-	address string            // the mail address of Account
-	origins map[string]string // the traced faxes by activity.OrderID, with their Row.CopyOf
-	seen    map[string]bool   // those of origins that have an entry
-	senders map[string]string // by job; only from entries that identify nobody
-	matched bool              // a fax was exchanged with Number
-	latest  string            // the traced fax that was routed last; its forwards follow at once
+	Webhooks []string // those of Account, if it is an application
+
+	address string                     // the mail address of Account
+	origins map[string]string          // the traced faxes by activity.OrderID, with their Row.CopyOf
+	seen    map[string]bool            // those of origins that have an entry
+	pages   map[string][]int           // the traced pages of those faxes that have others too
+	senders map[string]string          // by job; only from entries that identify nobody
+	agents  map[string]fax.Participant // by job, the account that has submitted it, perhaps for somebody else
+	matched bool                       // a fax was exchanged with Number
+	latest  string                     // the traced fax that was routed last; its forwards follow at once
 	report  Report
 }
 
 // NewTrace starts the report for q. address is the mail address of q.Account, or "".
 func NewTrace(q Query, address string) *Trace {
-	t := &Trace{Query: q, address: address, origins: map[string]string{}, seen: map[string]bool{}, senders: map[string]string{}}
+	t := &Trace{
+		Query:   q,
+		address: address,
+		origins: map[string]string{},
+		seen:    map[string]bool{},
+		pages:   map[string][]int{},
+		senders: map[string]string{},
+		agents:  map[string]fax.Participant{},
+	}
 	for _, id := range q.Faxes {
 		t.origins[activity.OrderID(id)] = ""
 	}
@@ -86,7 +102,7 @@ func (t *Trace) Wants(p activity.Preview) bool {
 	switch {
 	case !t.ByFax():
 		return t.isPerson(string(p.Who)) || string(p.What) == handOut || endsCall(string(p.What)) ||
-			bytes.HasPrefix(p.What, []byte(fax.KindMail))
+			string(p.What) == "submit" || bytes.HasPrefix(p.What, []byte(fax.KindMail))
 	case activity.IsListing(string(p.What)):
 		for id := range bytes.SplitSeq(p.Detail, []byte(" ")) {
 			if t.traces(string(id)) {
@@ -105,7 +121,19 @@ func (t *Trace) traces(id string) bool {
 // isPerson reports whether who is the selected account or one of its API tokens.
 func (t *Trace) isPerson(who string) bool { return fax.Fold(accountOf(who)) == fax.Fold(t.Account) }
 
-// withValues returns a with its values. A call becomes the action of the fax's sender.
+// reaches reports whether a is a disclosure by or to the selected account.
+func (t *Trace) reaches(a fax.Activity) bool {
+	target := a.Values.Target
+	return t.isPerson(a.Who) || endsCall(a.What) && t.isFor(a) || t.address != "" && strings.EqualFold(target, t.address) ||
+		a.What == handOut && strings.HasPrefix(a.Detail, fax.KindWebhook) && fax.Names(t.Webhooks, target)
+}
+
+// isFor reports whether the selected account is the sender of the job that a concerns.
+func (t *Trace) isFor(a fax.Activity) bool {
+	return len(a.People()) > 0 && t.isPerson(a.People()[0].Account)
+}
+
+// withValues returns a with its values. A call becomes the action of whoever submitted the fax.
 func (t *Trace) withValues(a fax.Activity) fax.Activity {
 	v := valuesOf(a)
 	switch {
@@ -114,7 +142,8 @@ func (t *Trace) withValues(a fax.Activity) fax.Activity {
 	case v.Copy != "" && a.Values == nil:
 		t.senders[v.Copy] = a.Who
 	case endsCall(a.What) && len(v.People) > 0:
-		a.Who, v.Actor = v.People[0].Account, v.People[0]
+		v.Actor = cmp.Or(t.agents[a.Object], v.People[0])
+		a.Who = v.Actor.Account
 	case endsCall(a.What):
 		a.Who = cmp.Or(t.senders[a.Object], a.Who)
 	}
@@ -130,17 +159,27 @@ func (t *Trace) Add(a fax.Activity) {
 	}
 	a = t.withValues(a)
 	if t.Number != "" && exchangedWith(a, t.Number) {
+		delete(t.pages, a.Object)
 		if t.matched = true; !t.traces(a.Object) {
 			t.origins[activity.OrderID(a.Object)] = ""
 		}
 	}
+	if a.What == "submit" && (t.traces(a.Object) || !t.ByFax() && (t.isPerson(a.Who) || t.isFor(a))) {
+		t.agents[a.Object] = a.Actor()
+	}
 	for _, id := range activity.Subjects(a) {
+		if t.concernsOtherPages(a, id) {
+			if slices.Contains(t.Found, id) && !slices.Contains(t.report.Partial, id) {
+				t.report.Partial = append(t.report.Partial, id)
+			}
+			continue
+		}
 		if t.traces(id) {
 			t.follow(a, id)
 		} else if t.ByFax() {
 			continue
 		}
-		if t.Account != "" && !t.isPerson(a.Who) && (t.address == "" || !strings.EqualFold(a.Values.Target, t.address)) || !discloses(a) {
+		if t.Account != "" && !t.reaches(a) || !discloses(a) {
 			continue
 		}
 		if a.At >= t.From && (t.Until == 0 || a.At < t.Until) && len(t.report.Rows) <= MaxRows {
@@ -167,7 +206,11 @@ func (t *Trace) follow(a fax.Activity, id string) {
 	if t.seen[order] = true; a.What == "receive" || a.What == "route" || a.What == "restore" {
 		t.latest = id
 	}
-	if made := a.Values.Copy; made != "" {
+	made, whole := a.Values.Copy, t.pages[id] == nil
+	if whole {
+		delete(t.pages, made)
+	}
+	if made != "" && (whole || !t.traces(made)) { // a selected part is no copy of its batch
 		t.origins[activity.OrderID(made)] = cmp.Or(t.origins[order], id)
 	}
 }

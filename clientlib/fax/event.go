@@ -1,5 +1,7 @@
 package fax
 
+import "strings"
+
 // EventKind is the type of an Event.
 type EventKind string
 
@@ -85,4 +87,17 @@ type Event struct {
 	AnswerTo string `msgpack:"an,omitempty" json:"answer_to,omitempty"` // for EventAnswered, the ID of the job that Fax answers
 
 	Alarm AlarmRef `msgpack:"al,omitempty" json:"alarm,omitzero"` // set for EventAlarm and EventAlarmEnded
+}
+
+// OmittedComment replaces the text of a comment in an event whose reader may be unable to see the fax.
+const OmittedComment = "(omitted)"
+
+// WithoutComment returns e with stub in place of the text of a comment. The author's name stays. Other kinds
+// of event are returned unchanged.
+func (e Event) WithoutComment(stub string) Event {
+	if e.Kind == EventComment {
+		author, _, _ := strings.Cut(e.Text, ": ")
+		e.Text = author + ": " + stub
+	}
+	return e
 }

@@ -87,7 +87,7 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 	if !c.inTask {
 		c.moveFax(d, p.ref, author)
 	}
-	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: clip(c.Comment.By+": "+text, fax.MaxReason)}
+	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: eventText(c.Comment)}
 	d.notifyDestinations(e, d.departmentsOfFax(c.Fax))
 	for _, o := range d.concerned(c.Fax, told) {
 		if !o.is(author) {
@@ -95,6 +95,26 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 		}
 	}
 	return nil
+}
+
+// eventText returns the text of the event that announces c.
+func eventText(c fax.Comment) string { return clip(c.By+": "+c.Text, fax.MaxReason) }
+
+// currentEvent returns e without the text of a comment that has since been withdrawn, or deleted with its fax.
+func (d *delta) currentEvent(e fax.Event) fax.Event {
+	if e.Kind != fax.EventComment {
+		return e
+	}
+	p, exists := d.locate(e.Fax)
+	if exists && slices.ContainsFunc(d.commentsOf(p.ref), func(c commentRecord) bool { return eventText(c.Comment) == e.Text }) {
+		return e
+	}
+	return e.WithoutComment(withdrawnText)
+}
+
+// CurrentEvent returns a stored event as it may be shown now; see currentEvent.
+func (l *Ledger) CurrentEvent(e fax.Event) (fax.Event, error) {
+	return query(l.view, func(d *delta) fax.Event { return d.currentEvent(e) })
 }
 
 // isAnswer reports whether the author holds a question about the fax, and c is more than a note.

@@ -72,6 +72,10 @@ func (d *delta) addressAll(r destinationRecord, events []Delivery) []Delivery {
 	a := d.owningProgram(r)
 	for i, one := range events {
 		one.Hidden = a != nil && !d.programSees(a, one.Event.Event.Fax)
+		one.Event.Event = d.currentEvent(one.Event.Event)
+		if one.Hidden {
+			one.Event.Event = one.Event.Event.WithoutComment(fax.OmittedComment)
+		}
 		one.Deleted = load[deletedRecord](d, inDeleted, refJob+one.Event.Event.Fax).resultFor(r)
 		events[i] = r.address(one)
 	}

@@ -17,7 +17,15 @@ func (r Rules) FindDeliveries(_ context.Context, filter fax.DeliveryFilter) ([]f
 	if filter.State != "" && !slices.Contains(fax.DeliveryStates, filter.State) {
 		return nil, fax.Errorf(fax.Invalid, "unknown delivery state %.40q; use one of %v", filter.State, fax.DeliveryStates)
 	}
-	return r.Ledger.FindDeliveries(filter, fax.MaxDeliveriesListed)
+	return withoutComments(r.Ledger.FindDeliveries(filter, fax.MaxDeliveriesListed))
+}
+
+// withoutComments removes the text of comments from a list of deliveries, whose reader may be unable to see the faxes.
+func withoutComments(all []fax.Delivery, err error) ([]fax.Delivery, error) {
+	for i := range all {
+		all[i].Event = all[i].Event.WithoutComment(fax.OmittedComment)
+	}
+	return all, err
 }
 
 // RepeatDelivery queues a finished delivery again, or retries a pending one at once. If target is

@@ -136,5 +136,5 @@ func (r Rules) Deliveries(_ context.Context, name string) ([]fax.Delivery, error
 	if _, err := r.Who(fax.MayAdminister); err != nil {
 		return nil, err
 	}
-	return r.Ledger.DeliveriesTo(naming.Composed(name), maxPendingShown)
+	return withoutComments(r.Ledger.DeliveriesTo(naming.Composed(name), maxPendingShown))
 }

@@ -2,7 +2,6 @@ package sight
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -27,7 +26,7 @@ func Hears(l *ledger.Ledger, s presence.Session, events []fax.Event) ([]fax.Even
 	return Sight{ledger: l, account: a}.Hears(events)
 }
 
-// Hears returns the events that the account may see now.
+// Hears returns the events that the account may see now, without the text of withdrawn comments.
 func (v Sight) Hears(events []fax.Event) (visible []fax.Event, err error) {
 	last, err := v.ledger.LastEvent(v.account.Name)
 	if err != nil {
@@ -39,6 +38,11 @@ func (v Sight) Hears(events []fax.Event) (visible []fax.Event, err error) {
 		may := e.Seq > last && !e.Tentative() && e.Kind != fax.EventComment
 		if !may {
 			if may, err = v.seesEvent(e); err != nil {
+				return nil, err
+			}
+		}
+		if may && e.Kind == fax.EventComment {
+			if e, err = v.ledger.CurrentEvent(e); err != nil {
 				return nil, err
 			}
 		}
@@ -57,10 +61,7 @@ func WithinScopes(a fax.Account, events []fax.Event) []fax.Event {
 	}
 	events = slices.Clone(events)
 	for i, e := range events {
-		if e.Kind == fax.EventComment {
-			author, _, _ := strings.Cut(e.Text, ": ")
-			events[i].Text = author + ": (the text needs the scope view)"
-		}
+		events[i] = e.WithoutComment("(the text needs the scope view)")
 	}
 	return events
 }

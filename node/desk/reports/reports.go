@@ -37,6 +37,8 @@ func (r Reports) Report(ctx context.Context, f fax.ReportFilter) (fax.Report, er
 	if err != nil {
 		return fax.Report{}, err
 	}
+	seesValues := a.Rights.Has(fax.MaySeeAll) && (a.Key == "" || a.Scopes&(fax.ScopeInbox|fax.ScopeView) != 0)
+	s.hidesValues = s.by == fax.ByLabel && !seesValues
 	begin := fax.Place{At: f.Until}
 	next := fax.ReportPlace{After: begin}
 	if f.Next != nil {
@@ -104,6 +106,11 @@ func (r Reports) jobs(s *tally, startTime fax.Millis, cursor *fax.Place) (n int,
 func (r Reports) received(s *tally, startTime fax.Millis, cursor *fax.Place) (n int, err error) {
 	faxes, err := r.Ledger.ReceivedAll(ledger.Page{After: *cursor, Since: startTime, Limit: Most.AtOnce})
 	for i := range faxes {
+		if s.hidesValues && len(faxes[i].Labels) > 0 {
+			if faxes[i].Labels, err = r.Ledger.LabelsWithoutFields(faxes[i].ID); err != nil {
+				return 0, err
+			}
+		}
 		s.received(&faxes[i])
 		*cursor = *faxes[i].Place()
 	}

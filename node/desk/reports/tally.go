@@ -22,6 +22,8 @@ type tally struct {
 	begun map[string]fax.Millis
 	// labelPrefix selects the labels that make rows.
 	labelPrefix string
+	// hidesValues is set if the labels that show filed values make no rows.
+	hidesValues bool
 }
 
 type rowKey struct {

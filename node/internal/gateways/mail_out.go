@@ -131,7 +131,7 @@ func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Locat
 		link = webURL
 	}
 	if e.Kind != fax.EventReceived && e.Kind != fax.EventAssigned {
-		return s.composeNotice(e, link, zone)
+		return s.composeNotice(a, e, link, zone)
 	}
 	if e.Kind == fax.EventAssigned && e.By != "" && e.By == e.Account {
 		return m, mailout.ErrTaken
@@ -182,10 +182,13 @@ func (s *Mailer) isLinkOnly(a delivery.Attempt) (bool, error) {
 }
 
 // composeNotice returns the mail about an event other than a received fax.
-func (s *Mailer) composeNotice(e fax.Event, link string, zone *time.Location) (m mailout.Message, err error) {
+func (s *Mailer) composeNotice(a delivery.Attempt, e fax.Event, link string, zone *time.Location) (m mailout.Message, err error) {
 	j, messageID, err := s.Cluster.Ledger().JobForMail(e.Fax)
 	if err != nil {
 		return m, err
+	}
+	if linkOnly, _ := s.isLinkOnly(a); linkOnly { // the error concerns only the pages of a received fax
+		j.Title = ""
 	}
 	if e.Kind == fax.EventDSNDelivered || e.Kind == fax.EventDSNFailed {
 		request, err := s.Cluster.Ledger().DSN(e.Fax)

@@ -66,9 +66,12 @@ func TestNoRouteReturnsContentUnrecorded(t *testing.T) {
 	inVirtualTime(t, testCluster{alter: alter}, func(t *testing.T, w *testCluster) {
 		c := newCrawl(t, w)
 		c.reportByWords()
-		c.webRoutes()
-		c.apiRoutes()
-		c.clientMethods()
+		c.tryRoutes()
+		for _, m := range clientMethods() {
+			for _, text := range append(c.faxes[:2:2], patient) {
+				c.check(m.Name, c.call(m, text))
+			}
+		}
 		t.Log(slices.Sorted(maps.Keys(c.disclosing)))
 		for _, route := range []string{"GET /fax/{id}/{picture}", "GET /fax/{id}/text", "GET /all/{drawer}", "GET /search", "POST /preview/pages", "Fetch", "FetchPDF", "SearchFaxes", "Text"} {
 			if !c.disclosing[route] {
@@ -78,10 +81,22 @@ func TestNoRouteReturnsContentUnrecorded(t *testing.T) {
 	})
 }
 
+// webHandler returns the web client, the API and the metrics of north.
+func (w *testCluster) webHandler() http.Handler {
+	server := web.New(web.Config{
+		Desk:    browserDesk{w.nodes["north"].desk},
+		Node:    "north",
+		Scratch: w.t.TempDir(),
+		NewID:   func() string { return ids.New(time.Now()) },
+		Health:  health{w.nodes["north"]},
+		Log:     w.nodes["north"].log,
+	})
+	w.t.Cleanup(func() { server.Close() })
+	return server.Handler()
+}
+
 func newCrawl(t *testing.T, w *testCluster) *crawl {
-	server := web.New(web.Config{Desk: browserDesk{w.nodes["north"].desk}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return ids.New(time.Now()) }})
-	t.Cleanup(func() { server.Close() })
-	c := &crawl{testCluster: w, admin: w.login("north", "admin"), handler: server.Handler(), disclosing: map[string]bool{}}
+	c := &crawl{testCluster: w, admin: w.login("north", "admin"), handler: w.webHandler(), disclosing: map[string]bool{}}
 	awaitReaders(t, c.admin, len(names))
 	sent := send(t, c.admin, "0201", 1).ID
 	until(t, c.admin, sent, fax.EventSent)
@@ -117,7 +132,7 @@ func (c *crawl) request(method, target, body string) *httptest.ResponseRecorder 
 	ctx, cancel := context.WithTimeout(c.t.Context(), time.Second) // ends event streams
 	defer cancel()
 	r, w := httptest.NewRequestWithContext(ctx, method, target, strings.NewReader(body)), httptest.NewRecorder()
-	if strings.HasPrefix(target, api.Base) {
+	if strings.HasPrefix(target, api.Base) || target == "/metrics" {
 		r.Header.Set("Authorization", "Bearer "+c.token)
 	} else {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -149,18 +164,44 @@ func (c *crawl) check(route string, response []byte) {
 
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)
 
+var pictures = []string{"1.png", "1-small.png", "top.png", "fax.pdf", "fax.tif", "receipt.pdf"}
+
+// A route is an operation of the web client, or of the API if base is set.
+type route struct{ method, base, pattern string }
+
+func (r route) String() string { return r.method + " " + r.base + r.pattern }
+
+// body returns a request body that names the fax id.
+func (r route) body(id string) string {
+	switch {
+	case r.base == "":
+		return formWith(id)
+	case strings.HasPrefix(r.pattern, "/preview"): // elsewhere a number would send a fax
+		return `{"to":["0201"],"original":"` + id + `"}`
+	}
+	return `{"original":"` + id + `"}`
+}
+
+func (c *crawl) tryRoutes() {
+	for _, r := range c.routes() {
+		if r.method == "GET" || r.method == "POST" {
+			c.try(r)
+		}
+	}
+}
+
 // try requests a route with each fax in its wildcards, and also with a search or with the fax in its parameters.
-func (c *crawl) try(method, base, pattern string, bodyOf func(id string) string) {
+func (c *crawl) try(r route) {
 	files := []string{""}
-	if strings.Contains(pattern, "{picture}") {
-		files = []string{"1.png", "1-small.png", "top.png", "fax.pdf", "fax.tif", "receipt.pdf"}
+	if strings.Contains(r.pattern, "{picture}") {
+		files = pictures
 	}
 	for _, id := range c.faxes {
 		for _, file := range files {
-			path := wildcard.ReplaceAllString(strings.NewReplacer("{$}", "", "{drawer}", "received", "{picture}", file).Replace(pattern), id)
+			path := wildcard.ReplaceAllString(strings.NewReplacer("{$}", "", "{drawer}", "received", "{picture}", file).Replace(r.pattern), id)
 			for _, query := range []string{"", "?search=" + patient, "?" + formWith(id)} {
-				w := c.request(method, base+path+query, bodyOf(id))
-				if c.check(method+" "+pattern, w.Body.Bytes()); strings.HasPrefix(w.Header().Get("Location"), "/sign-in") {
+				w := c.request(r.method, r.base+path+query, r.body(id))
+				if c.check(r.method+" "+r.pattern, w.Body.Bytes()); strings.HasPrefix(w.Header().Get("Location"), "/sign-in") {
 					c.signIn()
 				}
 			}
@@ -180,7 +221,8 @@ func (c *crawl) reportByWords() {
 	}
 }
 
-func (c *crawl) webRoutes() {
+// routes returns those in the web client's source and in the OpenAPI document.
+func (c *crawl) routes() (all []route) {
 	named := regexp.MustCompile(`Path(?::| +=) +"(/[^" ]*)"`) // panels, and other routes that are built from a constant
 	pattern := regexp.MustCompile(`"(GET|POST) (/[^" ]*)"`)
 	for _, file := range must(filepath.Glob("web/*.go"))(c.t) {
@@ -192,41 +234,33 @@ func (c *crawl) webRoutes() {
 			if strings.HasSuffix(m[1], "/") {
 				m[1] += "{id}"
 			}
-			c.try("GET", "", m[1], formWith)
+			all = append(all, route{"GET", "", m[1]})
 		}
 		for _, m := range pattern.FindAllStringSubmatch(source, -1) {
-			c.try(m[1], "", m[2], formWith)
+			all = append(all, route{m[1], "", m[2]})
 		}
 	}
-}
-
-func (c *crawl) apiRoutes() {
 	var document struct{ Paths map[string]map[string]any }
 	if err := json.Unmarshal(c.request("GET", api.Base+"/openapi.json", "").Body.Bytes(), &document); err != nil {
 		c.t.Fatal(err)
 	}
 	for _, path := range slices.Sorted(maps.Keys(document.Paths)) {
-		to := ""
-		if strings.HasPrefix(path, "/preview") { // elsewhere a number would send a fax
-			to = `"to":["0201"],`
-		}
-		for _, method := range []string{"get", "post"} {
-			if document.Paths[path][method] != nil {
-				c.try(strings.ToUpper(method), api.Base, path, func(id string) string { return `{` + to + `"original":"` + id + `"}` })
-			}
+		for _, method := range slices.Sorted(maps.Keys(document.Paths[path])) {
+			all = append(all, route{strings.ToUpper(method), api.Base, path})
 		}
 	}
+	return all
 }
 
-func (c *crawl) clientMethods() {
+// clientMethods returns the requests of the client protocol, of which all commands consist.
+func clientMethods() (all []reflect.Method) {
 	for m := range reflect.TypeFor[*clientlib.Client]().Methods() {
 		if m.Type.NumIn() < 2 || m.Type.In(1) != reflect.TypeFor[context.Context]() || strings.HasPrefix(m.Name, "Log") || m.Name == "Probe" {
 			continue // no request, or one that changes the session or needs a listener
 		}
-		for _, text := range append(c.faxes[:2:2], patient) {
-			c.check(m.Name, c.call(m, text))
-		}
+		all = append(all, m)
 	}
+	return all
 }
 
 // call calls a method of the client with text in its arguments, and returns all that it yields.

@@ -58,7 +58,7 @@ var (
 		{name: "mail to operator"},
 		{name: "mail to clerk"}, // who gets links
 		{name: "mail to nurse", sees: "subject"},
-		{name: "/surgery"},
+		{name: "/surgery"}, // a webhook of the department that has passed STRAY on
 		{name: "/events", sees: ofFaxes},
 	}
 	// onlyIn limits the routes in which some readers get what they see.
@@ -101,6 +101,7 @@ var day = []struct{ who, request, body string }{
 	{"clerk", "POST /faxes/BATCH/withdraw", `{"accounts":["surgeon"]}`},
 	{"surgeon", "ACT STRAY", `{"action":"pass-on","departments":["psychiatry"]}`},
 	{"clerk", "ACT STRAY", `{"action":"done","text":"xyzzycomment"}`},
+	{"clerk", "POST /faxes/STRAY/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyvalue"}}]}`},
 	{"clerk", "PUT /drafts/draft-1", `{"to":[{"number":"0302"}],"fields":{"subject":"Okonkwo xyzzydraft"}}`},
 }
 

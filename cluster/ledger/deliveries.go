@@ -21,7 +21,7 @@ type Delivery struct {
 	OldSecret    string // also signs the event, until OldUntil
 	OldUntil     fax.Millis
 	SealedHeader []byte // see PutDestination
-	Hidden       bool   // the destination's owner no longer sees the fax, so the event must not describe it
+	Hidden       bool   // the destination's owner or department has lost the fax, so the event must not describe it
 	Deleted      *fax.DeletedJob
 	number       uint64
 }

@@ -71,7 +71,7 @@ func (d *delta) ownerMayGet(r destinationRecord, e fax.Event) bool {
 func (d *delta) addressAll(r destinationRecord, events []Delivery) []Delivery {
 	a := d.owningProgram(r)
 	for i, one := range events {
-		one.Hidden = a != nil && !d.programSees(a, one.Event.Event.Fax)
+		one.Hidden = a != nil && !d.programSees(a, one.Fax()) || r.Department != "" && !r.covers(d.departmentsOfFax(one.Fax()))
 		one.Event.Event = d.currentEvent(one.Event.Event)
 		if one.Hidden {
 			one.Event.Event = one.Event.Event.WithoutComment(fax.OmittedComment)

@@ -198,7 +198,8 @@ func (c *crawl) try(r route) {
 	}
 	for _, id := range c.faxes {
 		for _, file := range files {
-			path := wildcard.ReplaceAllString(strings.NewReplacer("{$}", "", "{drawer}", "received", "{picture}", file).Replace(r.pattern), id)
+			fill := strings.NewReplacer("{$}", "", "{drawer}", "received", "{picture}", file)
+			path := wildcard.ReplaceAllString(fill.Replace(r.pattern), id)
 			for _, query := range []string{"", "?search=" + patient, "?" + formWith(id)} {
 				w := c.request(r.method, r.base+path+query, r.body(id))
 				if c.check(r.method+" "+r.pattern, w.Body.Bytes()); strings.HasPrefix(w.Header().Get("Location"), "/sign-in") {

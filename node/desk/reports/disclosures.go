@@ -39,7 +39,7 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	if trace.Webhooks, err = r.Ledger.WebhooksOfProgram(q.Account); err != nil {
 		return report, err
 	}
-	if err := trace.AddBatches(ctx, r.Record.Scan); err != nil {
+	if err := trace.AddBatches(func(s disclosure.Sources) error { return r.Record.Scan(ctx, s) }); err != nil {
 		return report, err
 	}
 	if err := r.Record.Scan(ctx, trace); err != nil {

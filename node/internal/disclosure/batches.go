@@ -1,14 +1,12 @@
 package disclosure
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/internal/segments"
 )
 
 // A source is the fax from which a part was split. pages is nil if the entry was too long to hold them.
@@ -17,10 +15,11 @@ type source struct {
 	pages []int
 }
 
-// sources is a segments.Collector that finds the source of each key. The value is zero for a fax that is no part.
-type sources map[string]source
+// Sources is a segments.Collector that finds the source of each key. The value is zero for a fax that is no part.
+type Sources map[string]source
 
-func (s sources) WantsSegment(_, _ fax.Millis, mayConcern func(string) bool) bool {
+// WantsSegment implements segments.Collector.
+func (s Sources) WantsSegment(_, _ fax.Millis, mayConcern func(string) bool) bool {
 	for id, from := range s {
 		if from.id == "" && mayConcern(id) {
 			return true
@@ -29,9 +28,11 @@ func (s sources) WantsSegment(_, _ fax.Millis, mayConcern func(string) bool) boo
 	return false
 }
 
-func (sources) Wants(p activity.Preview) bool { return string(p.What) == "split-from" }
+// Wants implements segments.Collector.
+func (Sources) Wants(p activity.Preview) bool { return string(p.What) == "split-from" }
 
-func (s sources) Add(a fax.Activity) {
+// Add implements segments.Collector.
+func (s Sources) Add(a fax.Activity) {
 	if _, wanted := s[a.Object]; wanted && a.What == "split-from" {
 		id, _, _ := strings.Cut(strings.TrimPrefix(a.Detail, "from "), ":")
 		_, pages := a.Split()
@@ -41,15 +42,15 @@ func (s sources) Add(a fax.Activity) {
 
 // AddBatches extends the trace to the faxes from which the selected ones were split, as far as their pages go. It
 // must be called before the first entry is added. It scans the record once for each generation of parts.
-func (t *Trace) AddBatches(ctx context.Context, scan func(context.Context, segments.Collector) error) error {
-	all := sources{}
+func (t *Trace) AddBatches(scan func(Sources) error) error {
+	all := Sources{}
 	for _, id := range t.Faxes {
 		all[id] = source{}
 	}
 	batches := map[string]bool{}
 	for known := 0; known < len(all); {
 		known = len(all)
-		if err := scan(ctx, all); err != nil {
+		if err := scan(all); err != nil {
 			return err
 		}
 		for _, from := range all {

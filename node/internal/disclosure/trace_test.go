@@ -2,7 +2,6 @@ package disclosure
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -75,7 +74,7 @@ func TestTrace(t *testing.T) {
 // record is an activity record whose entries are numbered by their index.
 type record []fax.Activity
 
-func (r record) scan(_ context.Context, c segments.Collector) error {
+func (r record) scan(c segments.Collector) error {
 	for i, a := range r {
 		a.Seq, a.At = uint64(i), fax.Millis(i)
 		if c.Wants(activity.Preview{Who: []byte(a.Who), What: []byte(a.What), Object: []byte(a.Object), Detail: []byte(a.Detail)}) {
@@ -86,7 +85,7 @@ func (r record) scan(_ context.Context, c segments.Collector) error {
 }
 
 func (r record) report(t *testing.T, trace *Trace) Report {
-	if err := cmp.Or(trace.AddBatches(t.Context(), r.scan), r.scan(t.Context(), trace)); err != nil {
+	if err := cmp.Or(trace.AddBatches(func(s Sources) error { return r.scan(s) }), r.scan(trace)); err != nil {
 		t.Fatal(err)
 	}
 	report, err := trace.Report()

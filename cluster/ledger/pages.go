@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -55,8 +56,8 @@ func (c RotatePages) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// SplitFax files some pages of a received fax as a new fax, for the same accounts and departments.
-// The original is not changed. Only further recipients are notified, and nothing is delivered.
+// SplitFax files some pages of a received fax as a new fax, for the same accounts and departments, except former
+// outsiders. The original is not changed. Only further recipients are notified, and nothing is delivered.
 type SplitFax struct {
 	Fax      string       `msgpack:"f"`
 	Pages    []int        `msgpack:"p"`   // counted from 1
@@ -91,8 +92,13 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 	}
 	var accounts []owner
 	var departments []*departmentRecord
+	author, _, _ := strings.Cut(c.By, "/")
+	former := d.formerOutsiders(whole, author)
+	left := func(o owner) bool {
+		return slices.ContainsFunc(former, func(outsider owner) bool { return whole.actsFor(o, outsider) })
+	}
 	for _, name := range whole.Assigned { // skip deleted accounts, and new ones of the same name
-		if found, _ := d.lookupAccounts([]string{name}); len(found) == 1 && whole.isFor(found[0]) {
+		if found, _ := d.lookupAccounts([]string{name}); len(found) == 1 && whole.isFor(found[0]) && !left(found[0]) {
 			accounts = append(accounts, found[0])
 		}
 	}
@@ -104,11 +110,14 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 	part := &receivedRecord{ReceivedFax: c.partOf(whole.ReceivedFax), Since: whole.Since, Claimant: whole.Claimant, CoClaimants: whole.CoClaimants}
 	part.KeptFor = d.keptFor(whole)
 	if d.usesRevision6() {
-		part.Deputies = whole.Deputies
+		part.Deputies = slices.DeleteFunc(slices.Clone(whole.Deputies), func(x deputation) bool { return left(x.For) })
 		part.Workers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.isWorker(o) }))
 	}
 	if d.usesRevision8() {
 		part.Batch, part.BatchPages, part.Labels = cmp.Or(whole.Batch, whole.ID), whole.inBatch(c.Pages), whole.labelsWithoutFields()
+	}
+	if d.usesRevision9() { // it may name another patient
+		part.Title = ""
 	}
 	d.refDocuments([]fax.Document{part.Fax}, 1)
 	for i, page := range c.Pages {

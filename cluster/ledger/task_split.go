@@ -84,7 +84,7 @@ func (x receivedAction) makePart(p StoredPart, tasks []turnMark) error {
 	if p.Title == "" && x.Action != fax.ActionSplit {
 		return nil
 	}
-	// The title of a batch may name another patient.
+	// Before Revision9, SplitFax has copied the title of the batch.
 	_, err := TitleFax{Fax: p.ID, Title: p.Title, By: x.By, Node: x.Node, At: x.At}.apply(x.d)
 	return err
 }

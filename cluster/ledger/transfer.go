@@ -8,7 +8,7 @@ import (
 )
 
 // TransferFax moves a misdirected fax from one department to another. The members of From also lose
-// their assignments, unless another of their departments has the fax.
+// their assignments, unless another of their departments has the fax. So do the outsiders whose tasks have ended.
 type TransferFax struct {
 	ID   string     `msgpack:"id"`
 	From string     `msgpack:"f"`
@@ -35,6 +35,7 @@ func (c TransferFax) apply(d *delta) (*fax.Job, error) {
 		d.conflict(fax.ConflictAccount, f.ID)
 		return nil, nil
 	}
+	outsiders := filter(d.formerOutsiders(f, actionOf(c).account()), func(o owner) bool { return to.indexOf(o) < 0 })
 	d.trackAssignment(f, nil, both[1:])
 	before, former := f.location(), slices.Clone(f.DepBorn)
 	d.arrive(f, both[1:], stamp{c.By, c.Node, c.At})
@@ -48,6 +49,7 @@ func (c TransferFax) apply(d *delta) (*fax.Job, error) {
 	}
 	d.setTray(f, to.owner(), trayState{})
 	gone := d.unassign(f, slices.DeleteFunc(f.recipients(), func(o owner) bool { return from.indexOf(o) < 0 || d.inTeam(f, o) })...)
+	gone = append(gone, d.unassign(f, outsiders...)...)
 	d.startTurn(f, fax.Turn{At: c.At}, to.owner())
 	f.Passed = nil // undoing an earlier assignment to c.To would leave the fax with nobody
 	d.restartAge(f, former, c.At)

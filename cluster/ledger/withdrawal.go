@@ -42,6 +42,10 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		}
 		gone = append(gone, owner{f.Assigned[i], f.Born[i]})
 	}
+	if d.usesRevision9() && !slices.ContainsFunc(gone, d.actor(actionOf(c).account()).is) { // not by emptying one's own trash
+		outsiders := d.attendance().graphOf(f).outsiders()
+		c.withdrawParts(d, f, filter(gone, func(o owner) bool { return containsOwner(outsiders, o) }))
+	}
 	var reopened []owner
 	if c.Release && len(gone) == 1 {
 		reopened = d.reopenReleased(f, gone[0], c.At)

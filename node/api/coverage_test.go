@@ -95,7 +95,7 @@ var onlyInBrowser = map[string]string{
 	"it fills or labels a control, and the action itself reports a refusal": `AssigneeName Assignees BatchComments CanCorrectCover
 		FindOwnNumbers Forecast InternalRecipient LeaveOf MayWithdraw OfferedIn PassesFrom ResolveNumber SendsFor TaskFilters EmptiedByLeave`,
 	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder PreviewLine PreviewSnippet`,
-	"it concerns the pages that a browser shows":       `Downloaded Listed Peek PrintedInBrowser Viewed`,
+	"it concerns the pages that a browser shows":       `Downloaded Listed OpenText SealText Peek PrintedInBrowser Viewed`,
 	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax Unsend`,
 	"tokens may not create credentials":                `PrinterSecret`,
 	"it is a diagnosis for an administrator":           `Trunks`,

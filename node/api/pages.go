@@ -41,7 +41,7 @@ var pageOperations = []operation{
 		}
 		return c.visit.SetLabels(c.Context(), c.PathValue("id"), q.Labels)
 	})},
-	{Method: http.MethodPost, Path: "/faxes/{id}/split", ID: "split", Says: "Copy pages of a received fax to a new fax for the same accounts and departments. Repeating the request is harmless.", Body: SplitRequest{}, handle: withBody(func(c *call, q SplitRequest) error {
+	{Method: http.MethodPost, Path: "/faxes/{id}/split", ID: "split", Says: "Copy pages of a received fax to a new fax for the same accounts and departments, except outsiders whose task has ended. Repeating the request is harmless.", Body: SplitRequest{}, handle: withBody(func(c *call, q SplitRequest) error {
 		return c.visit.Split(c.Context(), c.PathValue("id"), q.ID, q.Pages)
 	})},
 	{Method: http.MethodGet, Path: "/faxes/{id}/history", ID: "history", Says: "List who saw and handled a fax, newest first, up to 1,000 entries.", Answer: Page[fax.Activity]{}, handle: fullList(func(c *call) ([]fax.Activity, error) { return c.visit.History(c.Context(), c.PathValue("id")) })},

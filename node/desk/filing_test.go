@@ -19,9 +19,12 @@ var patientField = fax.FilingField{Name: "Patient", Pattern: "[0-9]{7}", Example
 
 // newFilingTeam adds the destinations "records" for everybody and "billing" for the ward, and copies of the
 // batch: "private" for the clerk, "unsorted" for nobody and "shared" for both departments. The batch is open.
-func newFilingTeam(t *testing.T) *team {
+func newFilingTeam(t *testing.T) *team { return newFilingTeamAfter(t, "upgrade") }
+
+// newFilingTeamAfter is newFilingTeam with the first step "upgrade", or "old-peer" for a rolling upgrade.
+func newFilingTeamAfter(t *testing.T, first string) *team {
 	w := newTeam(t)
-	w.tell("upgrade, open batch")
+	w.tell(first + ", open batch")
 	for _, d := range []fax.FilingDestination{{Name: "records", Everybody: true}, {Name: "billing", Departments: []string{"ward"}}} {
 		d.Kind, d.Address, d.Fields = fax.KindMail, "archive@example.org", []fax.FilingField{patientField}
 		_, err := w.visits["admin"].PutFilingDestination(t.Context(), fax.FilingDestinationChange{FilingDestination: d})

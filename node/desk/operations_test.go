@@ -266,6 +266,9 @@ func (o *fixture) operations() []operation {
 		}}},
 		{"the state of the index in `search WORD`", map[string]request{wire.AskTextIndex.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).TextIndexIncomplete(ctx)) }}},
 		{"`rotate`", map[string]request{wire.AskRotatePages.Name: func(s fax.Session) error { return on(d.VisitOf(s).RotatePages(ctx, own, nil, 0)) }}},
+		{"`ask`, `hand-over`, `return`: as `assign`", map[string]request{wire.AskMoveTask.Name: func(s fax.Session) error {
+			return o.desk.VisitOf(s).Act(o.t.Context(), fax.TaskRequest{Fax: "unknown", Action: fax.ActionAnswer})
+		}}},
 		{"`split`", map[string]request{wire.AskSplit.Name: func(s fax.Session) error {
 			if err := d.VisitOf(s).Split(ctx, own, "part567890123456", nil); fax.KindOf(err) != fax.Invalid { // no pages are chosen
 				return on(err)

@@ -3,12 +3,21 @@ package desk
 import (
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
+
+// newTeamFor is newFilingTeam, except for a story that starts beside the previous release.
+func newTeamFor(t *testing.T, story string) *team {
+	if strings.HasPrefix(story, "old-peer") {
+		return newFilingTeamAfter(t, "old-peer")
+	}
+	return newFilingTeam(t)
+}
 
 // TestIntentStories has the stories of Ask and Hand over, in the notation of TestTeamStories.
 func TestIntentStories(t *testing.T) {
@@ -135,7 +144,7 @@ func TestIntentStories(t *testing.T) {
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := newFilingTeam(t)
+				w := newTeamFor(t, c.story)
 				w.tell(c.story)
 				if got := w.lists(); got != c.want {
 					t.Errorf("listed for %q, want %q; the tasks are %+v", got, c.want, w.work("admin").Tasks)

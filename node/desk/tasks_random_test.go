@@ -28,7 +28,7 @@ var (
 	endingVerbs = strings.Fields("done done+ finish finish+ junk trash undo recall confirms")
 )
 
-// Whatever task actions and released commands do, and whoever is away, blocked or leaves:
+// Whatever task actions and released commands do, also across an upgrade, and whoever is away, blocked or leaves:
 //
 //   - a fax leaves the last inbox only by an action that is meant to end work or to postpone it;
 //   - the comment of somebody who was asked reaches another inbox before the fax is done;
@@ -45,6 +45,10 @@ func TestNoMoveLosesATask(t *testing.T) {
 			random := rand.New(rand.NewPCG(first+n, 8))
 			open := pick(random, "batch", "batch", "shared", "private")
 			s := playChecked(t, open, func(s *checkedStory) {
+				for range 8 * ((first + n) % 2) { // the previous release loses tasks by commands and absences
+					s.try(s.drawFrom(random, taskVerbs))
+				}
+				s.try("new-peer")
 				for range 120 {
 					s.try(s.draw(random))
 				}
@@ -71,7 +75,7 @@ type checkedStory struct {
 func playChecked(t *testing.T, open string, play func(*checkedStory)) *checkedStory {
 	s := new(checkedStory)
 	synctest.Test(t, func(t *testing.T) {
-		s.team = newFilingTeam(t)
+		s.team = newFilingTeamAfter(t, "old-peer")
 		s.open = open
 		s.listed = s.lists()
 		play(s)
@@ -82,6 +86,9 @@ func playChecked(t *testing.T, open string, play func(*checkedStory)) *checkedSt
 // shorten removes from a faulty story each step without which it still has a fault.
 func shorten(t *testing.T, s *checkedStory) *checkedStory {
 	for i := len(s.steps) - 2; i >= 0 && *recordFile == ""; i-- {
+		if s.steps[i] == "new-peer" {
+			continue
+		}
 		shorter := playChecked(t, s.open, func(again *checkedStory) {
 			for _, step := range slices.Concat(s.steps[:i], s.steps[i+1:]) {
 				again.try(step)
@@ -94,22 +101,31 @@ func shorten(t *testing.T, s *checkedStory) *checkedStory {
 	return s
 }
 
-// draw returns a random step. Whoever has the fax acts most often. The reader is never absent, so that an
-// unassigned fax is always in an inbox.
+// draw returns a random step. The reader is never absent, so that an unassigned fax is always in an inbox.
 func (s *checkedStory) draw(random *rand.Rand) string {
-	who, object, holders := pick(random, teamStaff...), pick(random, teamStaff...), inboxesOf(s.listed)
-	if len(holders) > 0 && random.IntN(2) == 0 {
-		who = pick(random, holders...)
-	}
-	verb := pick(random, taskVerbs...)
 	switch n := random.IntN(20); {
 	case n < 5:
-		who, verb = "cli "+who, pick(random, commandVerbs...)
+		return "cli " + s.drawFrom(random, commandVerbs)
 	case n < 8:
-		who, verb = pick(random, teamStaff[:6]...), pick(random, staffVerbs...)
+		return s.complete(random, pick(random, teamStaff[:6]...), pick(random, staffVerbs...))
 	case n == 8:
 		return pick(random, "records confirms", "records refuses", "later")
 	}
+	return s.drawFrom(random, taskVerbs)
+}
+
+// drawFrom returns a step with one of the verbs. Whoever has the fax acts most often.
+func (s *checkedStory) drawFrom(random *rand.Rand, verbs []string) string {
+	who, holders := pick(random, teamStaff...), inboxesOf(s.listed)
+	if len(holders) > 0 && random.IntN(2) == 0 {
+		who = pick(random, holders...)
+	}
+	return s.complete(random, who, pick(random, verbs...))
+}
+
+// complete returns the step with its objects.
+func (s *checkedStory) complete(random *rand.Rand, who, verb string) string {
+	object := pick(random, teamStaff...)
 	switch verb {
 	case "ask", "ask+", "hand-over", "hand-over+":
 		if holders := s.work(who).TakesFrom; len(holders) > 0 && random.IntN(4) > 0 {
@@ -167,7 +183,7 @@ func (s *checkedStory) brokenPromise(who, verb string, shown fax.Work) string {
 		return fmt.Sprintf("Done went to %v", last.To)
 	case verb == "ask" && last.Action == fax.ActionAsk:
 		for _, t := range all.Tasks {
-			asked := t.Turn.At == last.At && t.Turn.Reason == fax.TurnHanded && !fax.Names(t.Askers, t.Holder) && t.Deputy == ""
+			asked := fax.Names(last.To, t.Holder) && t.Turn.Reason == fax.TurnHanded && !fax.Names(t.Askers, t.Holder) && t.Deputy == ""
 			if asked && fax.Fold(t.Holder) != who && !s.work(fax.Fold(t.Holder)).Asked {
 				return fmt.Sprintf("%s was asked, and has Done", t.Holder)
 			}

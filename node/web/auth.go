@@ -38,6 +38,8 @@ type request struct {
 	formID string // identifies a form and its repeats; empty without a form key
 
 	forwardedPages string // names the pages of a "Send to" form, for its confirmation page
+
+	sealed struct{ text, result string } // the last call of SealText
 }
 
 func (r *request) session() fax.Session { return r.visit.Session() }

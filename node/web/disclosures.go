@@ -44,7 +44,7 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	}
 	q := disclosure.Query{Faxes: splitList(strings.Join(strings.Fields(r.term("fax")), ",")), Number: r.term("number"), Account: r.term("who"), From: r.dayStart("first", 0), Until: r.dayStart("last", 1)}
 	unmatched := false
-	if words := r.term("search"); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
+	if words := strings.TrimSpace(r.openQuery(r.URL).Get("search")); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
 		exact, near, err := r.faxesWith(words)
 		if err != nil {
 			return nil, nil, err
@@ -96,14 +96,14 @@ func (r *request) faxesWith(words string) (exact, near []string, err error) {
 
 func (r *request) disclosures() error {
 	rows, warnings, err := r.disclosureReport()
-	p, code := disclosuresPage{Query: r.URL.Query(), Warnings: warnings, More: len(rows) > maxShownRows}, http.StatusOK
+	p, code := disclosuresPage{Query: r.openQuery(r.URL), Warnings: warnings, More: len(rows) > maxShownRows}, http.StatusOK
 	switch kind := fax.KindOf(err); {
 	case kind == fax.Invalid || kind == fax.TooLarge:
 		p.Form.Wrong, code = r.ErrorText(err), httpStatus(err)
 	case err != nil:
 		return err
-	case r.term("fax")+r.term("number")+r.term("search")+r.term("who") != "":
-		p.CSV = disclosuresPath + ".csv?" + p.Query.Encode()
+	case r.term("fax")+r.term("number")+strings.TrimSpace(p.Query.Get("search"))+r.term("who") != "":
+		p.CSV = disclosuresPath + ".csv?" + r.sealQuery(p.Query)
 	}
 	for _, row := range slices.Backward(rows[max(0, len(rows)-maxShownRows):]) {
 		shown := r.activityRow(row.Activity)

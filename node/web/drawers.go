@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -157,8 +158,10 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 		}
 	}
 	p.MayDelete = q.Department == "" && !q.All || r.session().Rights.Has(fax.MayDelete) || p.Fax != nil && p.Fax.Can[string(fax.ActionTrash)]
-	title := strings.Join(append([]string{p.Name}, p.Filters.Active...), ", ")
-	if large && p.Fax != nil { // the browser's history keeps the title, so it has no patient's name
+	// The browser's history keeps the title, so it has no label and no heading.
+	filters := slices.DeleteFunc(slices.Clone(p.Filters.Active), func(name string) bool { return name == place.filter.Label })
+	title := strings.Join(append([]string{p.Name}, filters...), ", ")
+	if large && p.Fax != nil {
 		title = p.Fax.Name + ", " + r.T("%d page|%d pages", p.Fax.Total)
 	}
 	return r.render(code, "drawer", title, place.kind.entry.Address, p)

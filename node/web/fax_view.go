@@ -30,7 +30,7 @@ type faxView struct {
 	Part           *partNote          // if the fax is a part of another
 	Order          *orderView         // if the view summarizes an order
 	OrderID        string             // of the order to which the fax belongs
-	FoundAt        string             // query and fragment that open the viewer at a search hit
+	FoundAt        string             // the fragment that opens the viewer at a search hit
 	partOf         string
 	preview        string          // see row
 	caption        string          // shown instead of preview, which still names a download

@@ -89,7 +89,7 @@ func (r *request) filing() error {
 	if len(p.Destinations) == 0 {
 		title = r.T("Split")
 	}
-	return r.render(code, "filing", title+" · "+p.Subject(), "", p)
+	return r.render(code, "filing", title, "", p)
 }
 
 func (r *request) placeErrors(p *filingPage, err error) {

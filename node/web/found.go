@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 
@@ -21,9 +22,10 @@ func (r *request) reading(id string) *fax.Reading {
 	return reading
 }
 
-// markFound marks the words of the request's search on the pages of p.
+// markFound marks on the pages of p the words of the search in whose results it is shown.
 func (r *request) markFound(p *faxView) {
-	words := r.URL.Query().Get("search")
+	in, _ := url.Parse(localURL(r.URL.Query().Get("in"))) // localURL returns a valid URL
+	words := cmp.Or(r.openQuery(r.URL).Get("search"), r.openQuery(in).Get("search"))
 	if words == "" || len(p.Pages) == 0 {
 		return
 	}
@@ -34,7 +36,7 @@ func (r *request) markFound(p *faxView) {
 	text := search.TextOf(reading)
 	marker := search.NewMarker(words, text)
 	if s := marker.Snippet(text); s != nil {
-		p.FoundAt = fmt.Sprintf("?search=%s#page-%d", url.QueryEscape(words), s.Page)
+		p.FoundAt = fmt.Sprintf("#page-%d", s.Page)
 	}
 	for i := range p.Pages {
 		s, page := &p.Pages[i], reading.Page(i+1)

@@ -62,10 +62,11 @@ func TestSearchHitIsMarked(t *testing.T) {
 	b := signedInAt(t, fakeLogin{(&fakeIndex{}).desk()})
 	const mark = `aria-hidden="true"><rect x="10" y="200" width="10" height="20"/></svg>`
 	for path, wanted := range map[string][]string{
-		"/received?search=muller": {"&lt;Anna&gt; </span><mark>Müller,</mark>", mark, "search=muller#page-1"},
-		"/fax/in1?search=muller":  {mark},
-		"/received?search=miller": {"<h2>Near matches</h2>", "<mark>Müller,</mark>", mark},
-		"/fax/in1/fax.pdf":        {"<pdfaid:conformance>U"},
+		"/received?search=muller":               {"&lt;Anna&gt; </span><mark>Müller,</mark>", mark, "muller#page-1"},
+		"/fax/in1?in=/received%3Fsearch=muller": {mark},
+		"/fax/in1?search=muller":                {mark},
+		"/received?search=miller":               {"<h2>Near matches</h2>", "<mark>Müller,</mark>", mark},
+		"/fax/in1/fax.pdf":                      {"<pdfaid:conformance>U"},
 	} {
 		for _, want := range wanted {
 			if !strings.Contains(b.get(path).Body.String(), want) {

@@ -19,13 +19,14 @@ import (
 
 func TestEveryFormHasAKey(t *testing.T) {
 	forms, n := regexp.MustCompile(`(?s)<form [^>]*method="post".*?</form>`), 0
+	keyed := regexp.MustCompile(`{{formKey}}|name="order"|action="/(sign-in|find)"`) // the last two may be repeated
 	err := fs.WalkDir(templateFiles, ".", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
 		text, err := fs.ReadFile(templateFiles, path)
 		for _, form := range forms.FindAllString(string(text), -1) {
-			if n++; !strings.Contains(form, "{{formKey}}") && !strings.Contains(form, `name="order"`) && !strings.Contains(form, `action="/sign-in"`) {
+			if n++; !keyed.MatchString(form) {
 				t.Errorf("%s: no key in %.90s", path, form)
 			}
 		}

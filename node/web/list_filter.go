@@ -19,8 +19,9 @@ type listFilter struct {
 	Mine        bool // only the tasks that the user holds, for the inbox
 	Oldest      bool // the order of the inbox
 
-	everywhere bool // search all lists, not only the one in the URL
-	advance    bool // static/list.js opens the next fax if the chosen one has left the list; never parsed
+	everywhere bool                    // search all lists, not only the one in the URL
+	advance    bool                    // static/list.js opens the next fax if the chosen one has left the list; never parsed
+	encode     func(url.Values) string // request.sealQuery; needed only with Words or Label
 	since      fax.Millis
 	after      *fax.Place
 	until      *fax.Place // the end of the date range
@@ -102,7 +103,10 @@ func (c listFilter) query() string {
 	if len(q) == 0 {
 		return ""
 	}
-	return "?" + q.Encode()
+	if c.Words+c.Label == "" {
+		return "?" + q.Encode()
+	}
+	return "?" + c.encode(q)
 }
 
 func formatCursor(at fax.Millis, id string) string {

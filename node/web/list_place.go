@@ -72,7 +72,8 @@ func (r *request) listAt(address string) (listPlace, error) {
 		return listPlace{}, fax.Errorf(fax.NotFound, "Page not found. Check the address.")
 	}
 	department, _ := url.PathUnescape(parts[2])
-	filter, err := parseListFilter(u.Query(), r.Zone, listKinds[i].listsTasks())
+	filter, err := parseListFilter(r.openQuery(u), r.Zone, listKinds[i].listsTasks())
+	filter.encode = r.sealQuery
 	return listPlace{cabinet{department, parts[1] == "/all"}, listKinds[i], filter}, err
 }
 
@@ -185,7 +186,7 @@ func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 	entry := p.kind.entry
 	for _, k := range listKinds {
 		if k.entry == entry && !k.listsTasks() {
-			kept := listFilter{From: p.filter.From, Until: p.filter.Until, Label: p.filter.Label}
+			kept := listFilter{From: p.filter.From, Until: p.filter.Until, Label: p.filter.Label, encode: r.sealQuery}
 			add(&m.States, r.T(cmp.Or(k.state, msg("All#filter"))), listPlace{p.at, k, kept}, k == p.kind, k.state != "")
 		}
 	}

@@ -172,6 +172,7 @@ func (s *Server) Handler() http.Handler {
 	mux.HandleFunc("GET "+callbackPath, s.finishSignOn)
 	s.registerFailover(mux)
 	for pattern, handle := range map[string]handler{
+		"POST /find":                        (*request).find,
 		"POST /sign-out":                    (*request).signOut,
 		"GET /{$}":                          (*request).home,
 		"GET /{drawer}":                     (*request).drawer,

@@ -115,9 +115,5 @@ func (p *viewerPage) InList(id string) string { return p.place.faxAddress(id) }
 
 // Large returns the URL of the fax without its list.
 func (p *viewerPage) Large() string {
-	address, _ := url.Parse("/fax/" + url.PathEscape(p.ID) + p.FoundAt) // both parts are escaped
-	query := address.Query()
-	query.Set("in", p.From)
-	address.RawQuery = query.Encode()
-	return address.String()
+	return "/fax/" + url.PathEscape(p.ID) + "?" + url.Values{"in": {p.From}}.Encode() + p.FoundAt
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// actOnTask lets a person press Take, Send or Done, as in the web client, so that tasks meet crashes, restores
+// actOnTask lets a person press Take, Ask, Hand over or Done, as in the web client, so that tasks meet crashes, restores
 // and retention. The oracle does not predict whose turn it is afterwards, as that of TestModelTasks does. It
 // requires somebodysTurn until a Done has ended a task.
 func (w *world) actOnTask(s step) {
@@ -43,7 +43,8 @@ func (w *world) actOnTask(s step) {
 	what, receiver := fmt.Sprintf("presses %s on the task of %s", r.Action, h.name), p
 	if r.Action == fax.ActionSend {
 		receiver = pick(h.view.people, s.who+s.how)
-		what, r.Accounts = fmt.Sprintf("sends the task of %s to %v", h.name, receiver), []string{receiver.name}
+		r.Action, r.Accounts = pick([]fax.Action{fax.ActionSend, fax.ActionAsk, fax.ActionHandOver}, s.who/3+s.how/4), []string{receiver.name}
+		what = fmt.Sprintf("presses %s %v on the task of %s", r.Action, receiver, h.name)
 	}
 	if s.who%3 != 0 {
 		what, r.Text = what+" with a comment", h.newComment()
@@ -114,7 +115,7 @@ func (w *world) findHanded(s step) *handle {
 
 // isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.
 func isAsked(work fax.Work) bool {
-	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && len(t.Askers) > 0 })
+	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && len(t.Askers) > 0 && !t.HandedOver })
 }
 
 // noteHolder records that c may have assigned the fax to p, or to a namesake of whom the node learned meanwhile.

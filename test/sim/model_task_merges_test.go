@@ -62,6 +62,18 @@ func TestModelTaskMerges(t *testing.T) {
 		{asked + ", doctor reply+", "ann done", "bea reply+", "doctor" + waiting, false},
 		{"", "ann done", "bea send doctor, doctor reply+", ward, false},
 
+		// Ask and Hand over
+		{"", "", "bea ask doctor, doctor answer", ward, false},
+		{"", "", "bea hand-over doctor, doctor done+", "", false},
+		{"", "ann hand-over expert", "bea ask doctor", "doctor expert" + waiting, false},
+		{"ann ask doctor", "", "bea ask expert from doctor", "expert" + waiting, false},
+		{"ann ask doctor", "doctor answer+", "bea hand-over expert from doctor", ward + " expert" + waiting, false},
+		{"ann ask doctor", "bea hand-over expert from doctor, expert done", "doctor answer", ward, false},
+		{"ann ask doctor", "ann note+", "doctor answer+", ward, false},
+		{"ann ask doctor", "bea ask doctor from doctor", "doctor answer+", ward + " doctor" + waiting, false},
+		{"ann ask doctor", "doctor answer, ann done", "doctor hand-over expert, expert answer+", ward, false},
+		{"ann hand-over doctor", "ann note+", "doctor done+", "doctor" + waiting, true},
+
 		// locum is blocked during the partition.
 		{"", "", "bea send+ locum", ward, false},
 		{"ann send locum", "bea take, bea done", "locum reply+", ward, false},

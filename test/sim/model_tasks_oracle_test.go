@@ -46,8 +46,9 @@ type dossier struct {
 	*roster
 	homes     []string
 	tasks     []task
-	sender    string          // of a failed fax
-	asked     map[string]task // the last question to each person, for a late reply
+	sender    string            // of a failed fax
+	asked     map[string]task   // the last question to each person, for a late reply
+	intent    map[string]string // "ask", "hand-over" or "", with which each person last got a task
 	wasAsked  []string
 	outsiders []string // who got the fax while they were in none of its departments, and keep it if they leave one
 	authors   []string // of the comments, and those whose deputies they were
@@ -56,7 +57,7 @@ type dossier struct {
 
 func (p dossier) clone() dossier {
 	p.homes, p.tasks, p.asked = slices.Clone(p.homes), slices.Clone(p.tasks), maps.Clone(p.asked)
-	p.wasAsked, p.authors = slices.Clone(p.wasAsked), slices.Clone(p.authors)
+	p.wasAsked, p.authors, p.intent = slices.Clone(p.wasAsked), slices.Clone(p.authors), maps.Clone(p.intent)
 	return p
 }
 
@@ -206,15 +207,24 @@ func (p *dossier) mayBeAnswered() bool {
 	})
 }
 
+// awaited reports whether somebody waits for an answer from the holder of t.
+func (p *dossier) awaited(t task) bool { return len(t.askers) > 0 && p.intent[t.holder] != "hand-over" }
+
+// comesBack reports whether t was sent by Ask at any step.
+func (p *dossier) comesBack(t task) bool {
+	byAsk := func(name string) bool { return p.intent[name] == "ask" }
+	return len(t.askers) > 0 && (byAsk(t.holder) || slices.ContainsFunc(t.askers[1:], byAsk))
+}
+
 // forward sends a task to a colleague, or returns it to an asker.
-func (p *dossier) forward(who string, t task, to string, comments bool) {
+func (p *dossier) forward(who string, t task, to, intent string, comments bool) {
 	i := slices.Index(t.askers, to)
 	if i >= 0 && t.from == to && p.worksFor(to, recent(t.askers, 0)) { // an earlier asker has asked again, as a deputy
 		i = len(t.askers) - 1
 	}
 	if i >= 0 {
 		t.askers = t.askers[:i+1]
-		p.giveBack(t, comments)
+		p.giveBack(t, comments || intent != "")
 		return
 	}
 	asker := who
@@ -222,6 +232,13 @@ func (p *dossier) forward(who string, t task, to string, comments bool) {
 		asker = cmp.Or(t.holder, who) // also if the deputy asks
 	}
 	question := task{home: t.home, holder: to, askers: append(slices.Clone(t.askers), asker), from: who}
+	if intent == "hand-over" && len(t.askers) > 0 {
+		question.askers, intent = t.askers, cmp.Or(p.intent[t.holder], "ask")
+		if len(t.askers) == 1 && p.department[to] == t.home && p.department[t.holder] != t.home { // the question has arrived
+			question.askers, intent = []string{who}, "hand-over"
+		}
+	}
+	p.intent[to] = intent
 	p.add(question)
 	p.forget(to)
 	if p.homeOf(to) == "" {
@@ -233,7 +250,7 @@ func (p *dossier) forward(who string, t task, to string, comments bool) {
 // A move is an action of a person, as in the web client.
 type move struct {
 	who, verb string
-	to        []string
+	to, from  []string
 	comments  bool
 }
 
@@ -272,7 +289,13 @@ func (p *dossier) apply(m move) bool {
 		p.passOn(p.department[who], m.to[0])
 		return true
 	}
-	own := p.removeOwn(who)
+	for _, holder := range m.from {
+		p.remove(holder, func(_ string, t task) bool { return t.holder == holder && t.home == p.homeOf(who) })
+	}
+	own, intent := p.removeOwn(who), ""
+	if m.verb == "ask" || m.verb == "hand-over" {
+		m.verb, intent = "send", m.verb
+	}
 	switch {
 	case len(own) > 0:
 	case m.verb == "reply":
@@ -288,12 +311,14 @@ func (p *dossier) apply(m move) bool {
 				p.giveBack(t, true)
 			}
 			for _, to := range m.to {
-				p.forward(who, t, to, m.comments)
+				p.forward(who, t, to, intent, m.comments)
 			}
 		case "done":
-			if wasAsked && p.answered {
+			if p.awaited(t) && (p.answered || p.comesBack(t)) {
 				p.giveBack(t, true)
 			}
+		case "answer":
+			p.giveBack(t, true)
 		case "release":
 			if wasAsked {
 				p.giveBack(t, false)
@@ -355,6 +380,11 @@ func (p *dossier) passOn(from, to string) {
 		p.tasks[i].home = to
 	}
 	p.add(task{home: to})
+	for _, name := range p.outsiders {
+		if p.homeOf(name) == "" && !slices.ContainsFunc(p.tasks, func(t task) bool { return t.involves(name) }) {
+			p.endRepliesTo(name)
+		}
+	}
 	clear(p.asked)
 }
 
@@ -405,6 +435,10 @@ func (p *dossier) endRepliesTo(name string) {
 // bypass takes a person out of the askers.
 func (p *dossier) bypass(name string) {
 	for i, t := range p.tasks {
+		if k := slices.Index(t.waiters(), name); k >= 0 && p.intent[name] == "ask" {
+			next := append(slices.Clone(t.waiters()), t.holder)[k+1]
+			p.intent[next] = cmp.Or(p.intent[next], "ask")
+		}
 		if len(t.askers) > 0 {
 			later := slices.DeleteFunc(slices.Clone(t.askers[1:]), func(asker string) bool { return asker == name })
 			p.tasks[i].askers = slices.Concat(t.askers[:1], later)
@@ -417,10 +451,12 @@ func (p *dossier) bypass(name string) {
 func (p dossier) part(who string) dossier {
 	p = p.clone()
 	part := dossier{roster: p.roster, asked: map[string]task{}, homes: p.homes, outsiders: p.outsiders, answered: p.answered}
+	part.intent = p.intent
 	if p.mayBeAnswered() {
 		part.wasAsked, part.authors = p.wasAsked, slices.Clone(p.wasAsked)
 	}
 	for _, t := range p.removeOwn(who) {
+		t.back = t.back && p.homeOf(t.from) != "" // an outsider may not have the part
 		part.add(t)
 		if len(t.askers) > 0 {
 			part.asked[t.holder], part.wasAsked = t, slices.Concat(part.wasAsked, t.askers[1:], []string{t.holder})

@@ -87,7 +87,7 @@ func (s *shift) note(event string) {
 }
 
 func (s *shift) track(id, origin string, homes ...string) *tracked {
-	f := &tracked{id: id, dossier: dossier{roster: &s.roster, homes: homes, asked: map[string]task{}}}
+	f := &tracked{id: id, dossier: dossier{roster: &s.roster, homes: homes, asked: map[string]task{}, intent: map[string]string{}}}
 	f.story = []string{fmt.Sprint(origin, " for ", homes)}
 	for _, name := range teamStaff {
 		if s.blocked[name] {
@@ -210,7 +210,7 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 		return moves
 	}
 	s.random.Shuffle(len(free), func(i, j int) { free[i], free[j] = free[j], free[i] })
-	send := s.oneOf("send ", "send+ ")
+	send := s.oneOf("send", "ask", "hand-over") + s.oneOf(" ", "+ ")
 
 	offer(home != "" && !holds && len(f.tasks) > 0 && (home == who || !f.busy(who)), "take")
 	if len(own) == 0 {
@@ -219,11 +219,16 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 		offer(wasAsked && !twoRoles, "reply+")
 		bystander := home != "" && !f.busy(who) && !slices.Contains(f.wasAsked, who) && !twoRoles // the others may be replying late
 		offer(bystander && f.sender == "" && s.oneIn(2), s.oneOf("done", "note+", send+free[0]))
+		held := slices.DeleteFunc(f.combined(), func(t task) bool { return t.home != home })
+		if bystander && f.sender == "" && len(held) > 0 && !slices.ContainsFunc(held, func(t task) bool { return !s.isPlainlyHeld(f, t) }) {
+			offer(true, s.oneOf("ask ", "hand-over ")+free[0]+" from "+held[0].holder)
+		}
 		return moves
 	}
 	t := own[0]
 	offer(true, "note+", "done+")
-	offer(len(t.askers) == 0 || f.answered || !f.mayBeAnswered(), "done") // else a comment may or may not be an answer
+	offer(!f.awaited(t) || f.comesBack(t) || f.answered || !f.mayBeAnswered(), "done") // else a comment may or may not be an answer
+	offer(f.awaited(t), "answer", "answer+")
 	offer(holds && t.holder != t.home, "release")
 	offer(!t.aside, "put-aside")
 	offer(t.aside, "resume")
@@ -241,6 +246,11 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 	offer(len(s.cut) == 0 && !f.isPart && s.oneIn(4), "split")
 	offer(home == "@lab" && len(f.homes) == 1 && s.staffed("@ward"), "pass-on @ward")
 	return moves
+}
+
+// isPlainlyHeld reports whether a person has t, and no absence has returned it.
+func (s *shift) isPlainlyHeld(f *tracked, t task) bool {
+	return t.holder != "" && !s.blocked[t.holder] && f.current(t).holder == t.holder
 }
 
 // workOn makes a random move. Sometimes a colleague then tries one from an outdated page, or it is undone.

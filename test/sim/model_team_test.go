@@ -138,12 +138,19 @@ func (w *world) failToSend(sender, department string) fax.Job {
 func parseMove(text string) move {
 	words := strings.Fields(text)
 	verb, comments := strings.CutSuffix(words[1], "+")
-	return move{words[0], verb, words[2:], comments}
+	m := move{who: words[0], verb: verb, to: words[2:], comments: comments}
+	if i := slices.Index(m.to, "from"); i >= 0 {
+		m.to, m.from = m.to[:i], m.to[i+1:]
+	}
+	return m
 }
 
 func (m move) String() string {
 	if m.comments {
 		m.verb += "+"
+	}
+	if len(m.from) > 0 {
+		m.to = slices.Concat(m.to, []string{"from"}, m.from)
 	}
 	return strings.Join(append([]string{m.who, m.verb}, m.to...), " ")
 }
@@ -165,8 +172,9 @@ func (c *team) request(side int, id string, m move) fax.TaskRequest {
 		r.Text = m.String()
 	}
 	switch r.Action {
-	case fax.ActionSend, fax.ActionPassOn:
+	case fax.ActionSend, fax.ActionAsk, fax.ActionHandOver, fax.ActionPassOn:
 		r.Accounts, r.Departments = splitNames(m.to)
+		r.Holders = m.from
 	case fax.ActionPutAside:
 		r.Until = fax.At(time.Now().AddDate(0, 0, 7))
 	case fax.ActionSplit:

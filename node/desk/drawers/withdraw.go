@@ -17,7 +17,8 @@ func recent(a ledger.Assignment) bool { return access.Now().Time().Sub(a.At.Time
 
 // Withdraw removes the assignment of a received fax to accounts or departments. It needs the assign
 // right, except within recallWithin of the caller's own assignment. A supervisor may withdraw a fax of
-// the department from anybody but the members of another department that has it.
+// the department from anybody but the members of another department that has it, and any member from
+// outsiders; see ledger.Ledger.Outsiders.
 func (d Drawers) Withdraw(ctx context.Context, id string, accounts, departments []string) error {
 	a, f, err := d.authorizeWithdraw(ctx, id, accounts, departments)
 	if err != nil {
@@ -38,6 +39,10 @@ func (d Drawers) authorizeWithdraw(ctx context.Context, id string, accounts, dep
 	a, f := s.account, s.fax
 	ofOthers := func(name string) bool { return fax.Names(s.others, name) && !fax.Names(s.staff, name) }
 	if err != nil || s.assigns() || len(s.staff) > 0 && len(departments) == 0 && !slices.ContainsFunc(accounts, ofOthers) {
+		return a, f, err
+	}
+	outsiders, err := d.Ledger.Outsiders(f.ID, a.Name)
+	if err != nil || len(departments) == 0 && within(accounts, outsiders) {
 		return a, f, err
 	}
 	last, err := d.Ledger.LastAssignment(f.ID)

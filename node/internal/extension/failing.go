@@ -63,7 +63,9 @@ func (Unsupported) InboxVersion(ctx) (uint64, error)        { return *new(uint64
 func (Unsupported) Work(ctx, fax.List, string, string) (fax.Work, error) {
 	return *new(fax.Work), errMissing
 }
-func (Unsupported) Act(ctx, fax.TaskRequest) error { return errMissing }
+func (Unsupported) SealText(string) (string, error) { return "", errMissing }
+func (Unsupported) OpenText(string) (string, error) { return "", errMissing }
+func (Unsupported) Act(ctx, fax.TaskRequest) error  { return errMissing }
 func (Unsupported) File(ctx, fax.FilingRequest) ([]fax.Filing, error) {
 	return *new([]fax.Filing), errMissing
 }

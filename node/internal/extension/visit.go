@@ -68,6 +68,8 @@ type Visit interface {
 	PrinterSecret(ctx context.Context, replace bool) (string, error)
 
 	// Stored faxes
+	SealText(text string) (string, error)
+	OpenText(sealed string) (string, error)
 	PreviewSnippet(ctx context.Context, id string) fax.Snippet
 	PreviewLine(ctx context.Context, id string) string
 	Await(ctx context.Context, seq uint64)

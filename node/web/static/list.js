@@ -15,10 +15,7 @@ export const selected = () => rows().filter(row => one("input:checked", row));
 // listHidden reports whether a fax has the whole window. The list still decides which fax is next.
 export const listHidden = () => !!one(phone.matches ? ".split.open" : ".split.large");
 
-export function largeAddress(row) {
-  const here = list.dataset.here, search = new URL(here, location).searchParams.get("search");
-  return `/fax/${idOf(row)}?${new URLSearchParams({ in: here, ...search && { search } })}`;
-}
+export const largeAddress = row => `/fax/${idOf(row)}?${new URLSearchParams({ in: list.dataset.here })}`;
 const addressOf = row => one(".split.large") ? largeAddress(row) : row.dataset.pane ?? row.firstElementChild.href;
 
 // selectionLost is true from the update that removes the last selected row until the user chooses again.
@@ -280,7 +277,7 @@ export function search(form) {
   const mine = typing = setTimeout(async () => {
     list.ariaBusy = "true";
     try {
-      const page = await load(form.action + "?" + new URLSearchParams([...new FormData(form)].filter(([, value]) => value)));
+      const page = await load(form.action, {}, new URLSearchParams(new FormData(form)));
       if (mine !== typing) return;
       list.dataset.here = one("#rows", page).dataset.here;
       close();

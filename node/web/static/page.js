@@ -84,9 +84,9 @@ export async function request(address, options = {}) {
   return new Response(noResponse(), { status: response.status === 401 ? 401 : 503 }); // a proxy can have its own sign-in
 }
 
-// load fetches a page. A list whose fax is gone has the status 404 and is still a page.
-export async function load(address, headers = {}) {
-  const response = await request(address, { headers: { Accept: "text/html", ...headers } });
+// load fetches a page, by posting body if there is one. A list whose fax is gone has the status 404 and is still a page.
+export async function load(address, headers = {}, body = undefined) {
+  const response = await request(address, { method: body ? "POST" : "GET", body, headers: { Accept: "text/html", ...headers } });
   if (response.status === 401) document.dispatchEvent(new Event("session-ended")); // roam.js reloads the page
   if (!response.headers.get("Content-Type")?.startsWith("text/html")) throw new Error(await response.text());
   return new DOMParser().parseFromString(await response.text(), "text/html");

@@ -78,8 +78,9 @@ func (a *app) unassignCommand() *cobra.Command {
 		Use:               "unassign FAX ACCOUNT...",
 		ValidArgsFunction: a.CompleteReceived,
 		Short:             "Unassign a received fax from accounts or departments",
-		Long: `Unassign a received fax from accounts or departments. Requires the same rights as
-assigning it. FAX may be "latest", the newest received fax.`,
+		Long: `Unassign a received fax from accounts or departments. Requires the assign right, or
+supervising its department. Any member can take it back from an outsider, who also
+loses its parts. FAX may be "latest", the newest received fax.`,
 		Example: "  faxmesh unassign 01hq2v reception\n  faxmesh unassign 01hq2v --department wards",
 		Args:    cobra.RangeArgs(1, 1+fax.MaxAssign),
 		RunE: func(cmd *cobra.Command, args []string) error {

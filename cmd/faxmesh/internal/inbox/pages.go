@@ -65,9 +65,9 @@ func (a *app) splitCommand() *cobra.Command {
 		Use:   "split FAX PAGES",
 		Short: "Copy pages of a received fax to a separate fax",
 		Long: `Copy pages of a received fax to a separate fax, for example if it holds two patients'
-papers. The new fax starts with the same accounts and departments, and has its own
-assignments, comments and history. The original stays until you delete it. FAX may
-be "latest", the newest received fax.`,
+papers. The new fax starts with the same accounts and departments, except outsiders
+whose task has ended. It has its own title, assignments, comments and history. The
+original stays until you delete it. FAX may be "latest", the newest received fax.`,
 		Example: `  faxmesh split 01hq2v 3-5`,
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: a.CompleteReceived,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -1,0 +1,87 @@
+package desk
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestOutsiders(t *testing.T) {
+	const (
+		ward     = "clerk other reader"
+		doctor   = "clerk other doctor reader"
+		answered = "clerk ask doctor, doctor answer"
+		part     = "open part1ofthebatchx"
+	)
+	for _, c := range []struct{ story, readers, lists string }{
+		// Parts
+		{answered + ", clerk split, " + part, ward, "clerk other"},
+		{answered + ", clerk split-by-command, " + part, ward, "clerk other"},
+		{answered + ", clerk ask-page expert, " + part, "clerk other expert reader", "expert (clerk) (other)"},
+		{"clerk ask doctor, doctor away locum, locum answer, clerk split, " + part, ward, "clerk other"},
+		{"clerk ask doctor, clerk split, " + part, doctor, "clerk other"},
+		{answered + ", doctor split-by-command, " + part, doctor, "clerk other doctor"},
+		{"clerk ask expert, expert answer, clerk ask doctor, doctor split, " + part, doctor, "doctor (clerk) (other)"},
+		{"old-peer, clerk send doctor, doctor answer, clerk split, " + part, doctor, "clerk other"},
+
+		// Taking back
+		{"clerk ask doctor, later, other withdraw doctor", ward, "clerk other"},
+		{"clerk ask doctor, doctor ask expert, expert answer, doctor answer, later, other withdraw doctor expert", ward, "clerk other"},
+		{"clerk ask doctor, doctor ask expert, later, other withdraw doctor, expert answer", "clerk other expert reader", "clerk other"},
+		{"clerk ask doctor, doctor ask expert, later, doctor withdraw expert !not-allowed", "clerk other doctor expert reader", ""},
+		{"clerk ask other, later, clerk withdraw other !not-allowed", ward, "other (clerk)"},
+		{"open shared, tech ask doctor, later, clerk withdraw doctor !not-allowed", "clerk other doctor tech reader", ""},
+		{"clerk ask doctor, clerk split, other withdraw doctor, " + part, ward, "clerk other"},
+		{"clerk ask doctor, doctor split, other withdraw doctor, " + part, ward, "clerk other"},
+		{"clerk ask doctor, clerk ask-page doctor, other withdraw doctor, " + part, doctor, "doctor (clerk) (other)"},
+		{"old-peer, clerk send doctor, doctor answer, clerk split, new-peer, " + part + ", other withdraw doctor", ward, "clerk other"},
+
+		// Passing on
+		{answered + ", clerk pass-on lab", "tech reader", "tech"},
+		{"clerk ask doctor, clerk pass-on lab", "doctor tech reader", "doctor tech (tech)"},
+		{"clerk ask tech, tech answer, clerk pass-on lab", "tech reader", "tech"},
+	} {
+		t.Run(c.story, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTeamFor(t, c.story)
+				w.tell(c.story)
+				if got := strings.Join(w.readers(), " "); got != c.readers {
+					t.Errorf("the readers are %q, want %q", got, c.readers)
+				}
+				if got := w.lists(); got != c.lists && c.lists != "" {
+					t.Errorf("listed for %q, want %q", got, c.lists)
+				}
+			})
+		})
+	}
+}
+
+func TestPartInheritsNoTitle(t *testing.T) {
+	for _, step := range []string{"clerk split", "clerk split-by-command", "clerk ask-page doctor", "clerk send-page doctor"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newFilingTeam(t)
+			w.succeed(w.visits["clerk"].SetTitle(t.Context(), w.open, "Okonkwo"))
+			w.tell(step)
+			if part, err := w.ledger.Received("part1ofthebatchx"); err != nil || part.Title != "" {
+				t.Errorf("after %q the part has the title %q, %v", step, part.Title, err)
+			}
+		})
+	}
+}
+
+func TestDepartmentSeesAnOutsidersFiling(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFilingTeam(t)
+		d := fax.FilingDestination{Name: "results", Kind: fax.KindMail, Address: "lab@example.org", Departments: []string{"lab"}}
+		d.Fields = []fax.FilingField{patientField}
+		_, err := w.visits["admin"].PutFilingDestination(t.Context(), fax.FilingDestinationChange{FilingDestination: d})
+		w.succeed(err)
+		w.tell("clerk ask tech, tech file results")
+		timeline := w.work("other").Timeline
+		if e := timeline[len(timeline)-1]; e.Action != fax.ActionFile || e.By != "tech" || e.Filings[0].Destination != "results" {
+			t.Errorf("the ward's timeline ends with %+v, want the filing", e)
+		}
+	})
+}

@@ -90,6 +90,8 @@ func (v taskView) linksFor(from []owner, to owner, intent fax.Action) (links []t
 	return links
 }
 
+var sentElsewhere = fax.DeclareMessage("fax-sent-elsewhere", "I have taken one of your faxes, and sent it to a colleague (%s).")
+
 // moveTo gives each colleague a task that comes from the cabinets, and ends those of the losers.
 func (x receivedAction) moveTo(colleagues, from, losers []owner) {
 	if len(colleagues) == 0 {
@@ -111,7 +113,7 @@ func (x receivedAction) moveTo(colleagues, from, losers []owner) {
 	losers = filter(losers, func(o owner) bool { return !containsOwner(colleagues, o) })
 	if len(losers) > 0 {
 		x.entry.From = namesOf(losers)
-		x.notifyFormer(losers, sender(v.f.ReceivedFax))
+		x.notifyFormer(losers, sentElsewhere.With(sender(v.f.ReceivedFax)).String())
 		x.d.record(x.stamp().entry(string(fax.ActionTake), x.Fax, list(x.entry.From)), losers...)
 	}
 }

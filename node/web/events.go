@@ -250,6 +250,9 @@ func (s *stream) event(e fax.Event) {
 	if author, _, ok := strings.Cut(e.Text, ": "); ok && e.Kind == fax.EventComment {
 		e.Text = s.name(author) // the comment itself would appear over another patient's fax
 	}
+	if e.Kind == fax.EventMessage && e.Fax != "" { // from a colleague who has taken the fax
+		e.By = s.name(e.By)
+	}
 	t := pageEvent{Kind: e.Kind, Fax: e.Fax, Text: notificationText(e, s.locale), Key: key}
 	if s.muted(e.Kind) {
 		t.Text = ""

@@ -199,6 +199,8 @@ func (r *request) chosenReceiver(id string) (receiver, error) {
 		return receiver{}, err
 	case len(offers) == 1 && offers[0].receiver.name == "" && !(offers[0].Dials && enter):
 		return offers[0].receiver, nil
+	case hasNamesakes(offers):
+		return receiver{}, chooseAmong(offers)
 	case len(offers) > 0:
 		unchosen.offers = offers
 		return receiver{}, unchosen
@@ -209,18 +211,33 @@ func (r *request) chosenReceiver(id string) (receiver, error) {
 	if found, _ := r.resolveName(text); len(found) > 0 { // a group
 		return receiver{}, fax.Errorf(fax.Invalid, "A fax can be forwarded to only one fax number at a time.")
 	}
-	return assigneesNamed(text), r.checkComplete(id, text) // otherwise the desk explains why it refuses them
+	return r.colleagueNamed(id, text)
 }
 
-// checkComplete fails with the candidates if text, which names no receiver of fax id, is a part of colleagues' names.
-func (r *request) checkComplete(id, text string) error {
-	offers, _ := r.completeAssignees(id, text) // the desk explains any refusal
+// colleagueNamed reads text that is exactly no receiver of fax id. It may be whole words of one colleague's name, as
+// "Dr. Okafor" is, if it is no part of any other receiver. Otherwise the user must choose among the candidates.
+func (r *request) colleagueNamed(id, text string) (receiver, error) {
+	offers, _ := r.completeReceivers(id, text) // the desk explains any refusal
+	if len(offers) == 1 && offers[0].isNamed(text) {
+		return offers[0].receiver, nil
+	}
+	offers = slices.DeleteFunc(offers, func(o forwardOffer) bool { return o.Dials || o.Files })
+	if len(offers) == 0 {
+		return assigneesNamed(text), nil // the desk explains why it refuses them
+	}
+	return receiver{}, chooseAmong(offers)
+}
+
+// hasNamesakes reports whether the meanings of a text, of which colleagues come first, have two colleagues.
+func hasNamesakes(offers []forwardOffer) bool {
+	return len(offers) > 1 && offers[1].receiver.isOneAccount()
+}
+
+// chooseAmong returns the error that names the candidates for a text. Its kind makes the dialog list them again.
+func chooseAmong(offers []forwardOffer) error {
 	var names []string
 	for _, o := range offers {
 		names = append(names, o.Name)
-	}
-	if len(names) == 0 || slices.ContainsFunc(offers, func(o forwardOffer) bool { return fax.Fold(o.Value) == fax.Fold(text) }) {
-		return nil
 	}
 	return unchosenReceiver{fax.Errorf(fax.NotFound, "Nothing was sent yet. Choose whom you mean: %s.", strings.Join(names, "; ")), offers}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // receiver is where a fax is forwarded: to a number, a destination, or accounts and departments. The text that
@@ -27,6 +28,8 @@ func (to receiver) token() string {
 	}
 	return url.Values{"account": to.accounts, "department": to.departments}.Encode()
 }
+
+func (to receiver) isOneAccount() bool { return len(to.accounts) == 1 && len(to.departments) == 0 }
 
 func parseReceiver(token string) (receiver, error) {
 	v, err := url.ParseQuery(token)
@@ -78,6 +81,11 @@ type forwardOffer struct {
 	Hints    [2]intentHints `json:"hints,omitzero"`     // if the holders keep the fax, and if they lose it
 
 	receiver receiver
+}
+
+// isNamed reports whether o is one colleague, and text consists of whole words of their name.
+func (o forwardOffer) isNamed(text string) bool {
+	return o.receiver.isOneAccount() && !o.Dials && search.WholeNameMatcher(text)(o.Name)
 }
 
 // offerAssignees returns the offer for a list of accounts and departments, or none unless fax id can
@@ -175,6 +183,14 @@ func (r *request) readReceivers(id, text string) ([]forwardOffer, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(offers) == 1 && offers[0].receiver.isOneAccount() && !offers[0].Dials { // the account khan, and Omar Khan
+		completions, _ := r.completeAssignees(id, text) // offerAssignees has reported any error
+		for _, o := range completions {
+			if o.Token != offers[0].Token && o.isNamed(text) {
+				offers = append(offers, o)
+			}
+		}
+	}
 	offers = append(offers, r.readDestination(id, text)...)
 	n, unread := phone.Read(text)
 	isNumber := unread == nil && len(n.Digits) > 2
@@ -197,26 +213,44 @@ func (r *request) readReceivers(id, text string) ([]forwardOffer, error) {
 	return offers, nil
 }
 
-// suggestForward responds with the receivers that the typed text stands for, and with completions:
-// colleagues, departments and, unless the URL has the parameter "colleagues", destinations and address book entries.
+// suggestForward responds with the completions of the typed text, and with the receivers that it stands for. With
+// the parameter "colleagues", it has only the completions to colleagues and departments.
 func (r *request) suggestForward() error {
-	id, typed, offers := r.PathValue("id"), r.FormValue("words"), []forwardOffer{}
+	id, typed, offers := r.PathValue("id"), r.FormValue("words"), []forwardOffer{} // never nil, which would be null in JSON
 	text := strings.TrimSpace(typed)
 	if text == "" || len(typed) > fax.MaxEntryText {
 		return r.json(offers)
 	}
-	completions, err := r.completeAssignees(id, typed)
-	if offers = append(offers, completions...); err != nil {
-		return err
-	}
 	if r.Form.Has("colleagues") {
-		return r.json(offers)
+		completions, err := r.completeAssignees(id, typed)
+		if err != nil {
+			return err
+		}
+		return r.json(append(offers, completions...))
 	}
-	offers = slices.Insert(offers, 0, r.offerDestinations(id, text)...) // never nil, which would be null in JSON
-	found, _, err := r.lookUp(text, fax.Contains, maxSuggestions)
-	if err := unlessRefused(err); err != nil {
+	completions, err := r.completeReceivers(id, typed)
+	if err != nil {
 		return err
 	}
+	readings, err := r.readReceivers(id, text)
+	if err != nil {
+		return err
+	}
+	for i := range readings {
+		readings[i].Typed = true
+	}
+	return r.json(append(append(offers, completions...), readings...))
+}
+
+// completeReceivers returns the destinations, colleagues, departments and address book entries that typed is a part of.
+func (r *request) completeReceivers(id, typed string) ([]forwardOffer, error) {
+	text := strings.TrimSpace(typed)
+	assignees, err := r.completeAssignees(id, typed)
+	if err != nil {
+		return nil, err
+	}
+	offers := append(r.offerDestinations(id, text), assignees...)
+	found, _, err := r.lookUp(text, fax.Contains, maxSuggestions)
 	for _, f := range found {
 		if f.Entry == nil {
 			continue
@@ -225,15 +259,7 @@ func (r *request) suggestForward() error {
 			offers = append(offers, r.offerNumber(f.Entry.Called(), receiver{number: number, name: f.Entry.Called()}))
 		}
 	}
-	readings, err := r.readReceivers(id, text)
-	if err != nil {
-		return err
-	}
-	for _, o := range readings {
-		o.Typed = true
-		offers = append(offers, o)
-	}
-	return r.json(offers)
+	return offers, unlessRefused(err)
 }
 
 // completeAssignees completes the last name in a list of accounts and departments.

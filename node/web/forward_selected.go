@@ -25,9 +25,15 @@ func (r *request) forwardSelected(ids []string) error {
 		return r.openFiling(ids, nil, offers[0].receiver.destination)
 	case slices.ContainsFunc(offers, func(o forwardOffer) bool { return o.Files }):
 		return errNoReceiverChosen
+	case hasNamesakes(offers):
+		return chooseAmong(offers)
 	case len(offers) == 0:
-		if err := r.checkComplete(ids[0], r.field("who")); err != nil {
+		to, err := r.colleagueNamed(ids[0], r.field("who"))
+		if err != nil {
 			return err
+		}
+		if to.isOneAccount() {
+			r.PostForm.Set("who", to.accounts[0])
 		}
 		return r.triageFaxes(actionAssign, ids)
 	case offers[0].receiver.number == "":

@@ -86,6 +86,9 @@ func (r *request) finishOriginal(d draft) {
 		return
 	}
 	done := fax.TaskRequest{ID: formID(d.Order, id, nil), Fax: id, Action: fax.ActionDone, Version: d.Seen[id]}
+	if r.isAsked("", id) {
+		done.Action = fax.ActionAnswer
+	}
 	if err := r.visit.Act(context.WithoutCancel(r.Context()), done); err != nil {
 		r.cfg.Log.Debug("cannot mark the original of a handed draft as done", "fax", id, "err", err)
 	}

@@ -26,11 +26,13 @@ func (r *request) history() error {
 	for i, e := range page.Entries {
 		page.Entries[i].Who = r.actorName(e, r.personName)
 		page.Entries[i].What, page.Entries[i].Detail = r.actionLabel(e.What), r.activityDetail(r.withPersonNames(e))
-		if action := timelineAction(e); action != "" {
+		switch action := timelineAction(e); action {
+		case fax.ActionAsk, fax.ActionHandOver:
+			page.Entries[i].What, page.Entries[i].Detail = r.T(entryTexts[action][1], peopleNames(e)), ""
+		case fax.ActionTake, fax.ActionAnswer:
+			page.Entries[i].What, page.Entries[i].Detail = r.T(entryTexts[action][0]), ""
+		case fax.ActionSend:
 			page.Entries[i].What = r.T(entryTexts[action][0])
-			if action != fax.ActionSend {
-				page.Entries[i].Detail = peopleNames(e)
-			}
 		}
 		if e.What == "withdraw" && strings.EqualFold(e.Detail, "from "+e.Who) { // as by emptying one's own trash
 			page.Entries[i].What, page.Entries[i].Detail = r.T("Removed from own faxes#history"), ""

@@ -1,7 +1,7 @@
 package web
 
 import (
-	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -21,26 +21,29 @@ type intentHints struct {
 	HandOver string `json:"handOver"`
 }
 
-// labelIntents names the buttons of an offer of colleagues for the received fax id.
+// labelIntents names the buttons of an offer of colleagues for the received fax id. The parameter "several" says that
+// the offer is for a selection, whose faxes may have different homes.
 func (r *request) labelIntents(o *forwardOffer, id string) {
-	list := fax.List(r.FormValue("list"))
+	list, several := fax.List(r.FormValue("list")), r.FormValue("several")
 	work, _ := r.visit.Work(r.Context(), list, id, "") // sending reports the error
 	o.Action = r.T("Ask %s", o.Name)
 	if work.Intents {
 		o.HandOver = r.T("Hand over to %s", o.Name)
 	}
-	if r.Form.Has("several") { // each fax may have another home
-		hints := intentHints{r.T("The faxes come back"), r.T("%s takes your place", r.partyNames(o.receiver.accounts))}
-		o.Hints = [2]intentHints{hints, hints}
-		return
-	}
 	for i, holders := range [][]string{nil, work.TakesFrom} {
 		f, _ := r.visit.Forecast(r.Context(), fax.TaskRequest{Fax: id, List: list, Accounts: o.receiver.accounts, Holders: holders}) // likewise
-		if f.Returns {
+		switch {
+		case f.Returns && several == "":
 			o.Action, o.HandOver = r.T("Return to %s", r.partyNames(f.AfterAsk)), ""
-			return
+		case !work.Intents: // Done on an older server follows the comments
+			o.Hints[i].Ask = r.T("Until all servers are upgraded, it may come back only with a comment")
+		case several == "asked":
+			o.Hints[i] = intentHints{r.T("The faxes come back"), r.T("Only questions to you come back, to those who asked")}
+		case several != "":
+			o.Hints[i] = intentHints{r.T("The faxes come back"), r.T("The faxes do not come back")}
+		default:
+			o.Hints[i] = r.describeForecast(f, o.receiver.accounts)
 		}
-		o.Hints[i] = r.describeForecast(f, o.receiver.accounts)
 	}
 }
 
@@ -117,14 +120,40 @@ func (r *request) addIntents(requests ...*fax.TaskRequest) error {
 		}
 	}
 	if len(undecided) > 0 {
-		return cmp.Or(r.checkVersions(r.seenVersions()), error(undecidedHolders(r.holderChoices(undecided, tasks))))
+		return undecidedHolders(r.holderChoices(undecided, tasks))
 	}
 	return nil
 }
 
-// askAboutHolders lets the user choose the holders who lose the faxes of the posted form.
+// askAboutHolders lets the user choose the holders who lose the faxes of the posted form. It also shows what
+// colleagues have done since that was loaded, which saves a second question.
 func (r *request) askAboutHolders(holders undecidedHolders) error {
-	return r.confirmation(r.T("A colleague already has it"), confirmPage{Holders: holders, Proceed: r.T("Continue#holders")})
+	changes, present := r.changesSince(r.seenVersions())
+	r.PostForm.Set(seenField, present.String())
+	page := confirmPage{Changes: changes, Holders: holders, Proceed: r.T("Ask#action")}
+	if r.field(intentField) == string(fax.ActionHandOver) {
+		page.Proceed = r.T("Hand over; it does not come back")
+	}
+	return r.confirmation(r.T("A colleague already has it"), page)
+}
+
+// errUnsentReply is the error of a Return that would leave the user's filled-in copy behind.
+var errUnsentReply = errors.New("the user has an unsent reply")
+
+// checkNoUnsentReply fails with errUnsentReply if the user has begun a reply to a fax, and has not confirmed the action.
+func (r *request) checkNoUnsentReply(id string) error {
+	replies, _ := r.visit.Replies(r.Context(), id) // the action reports the error
+	unsent := func(n replyNote) bool { return n.draft != "" && !n.handed }
+	if !r.PostForm.Has("duplicate") && slices.ContainsFunc(r.replyNotes(id, replies), unsent) {
+		return errUnsentReply
+	}
+	return nil
+}
+
+func (r *request) askAboutUnsentReply() error {
+	r.PostForm.Set("duplicate", "1")
+	text := r.T("Your reply has not been faxed, and stays in your drafts. To pass it on with the fax, choose Send to.")
+	return r.confirmation(r.T("Return it without your reply?"), confirmPage{Duplicate: text, Proceed: r.T("Return#selection")})
 }
 
 // partyNames lists accounts and @departments by the names that colleagues know.

@@ -91,3 +91,34 @@ func TestDeputyPageWarnsOfEmptyDepartment(t *testing.T) {
 	c.setUp(c.admin.SetDeputy(t.Context(), fax.Deputy{Account: "khan", From: 1, Until: 4e12}))
 	equal(t, warns(), true)
 }
+
+func TestTypedNameMeansOnlyOneColleague(t *testing.T) {
+	for _, step := range []struct{ typed, want string }{
+		{"Khan", ""}, // also Omar's surname
+		{"Omar+Khan", "okhan"},
+		{"Dr.+Omar", "okhan"},
+		{"Oma", ""},
+		{"lee", "lee"},
+	} {
+		for _, path := range []string{"/fax/one/forward", "/triage"} {
+			c, b := newWard(t)
+			c.AddPerson("okhan", testPassword, fax.Individual)
+			c.setUp(c.admin.SetFullName(t.Context(), "okhan", "Omar Khan"))
+			b.post(path, fields("do=assign&fax=one&enter=1&who="+step.typed))
+			if got := c.holders("one"); got[0] != step.want {
+				t.Errorf("%q at %s has gone to %q, want %q", step.typed, path, got, step.want)
+			}
+		}
+	}
+}
+
+func TestReturnAsksAboutUnsentReply(t *testing.T) {
+	c, b := newWard(t)
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionAsk, Accounts: []string{"clerk"}})
+	clerk := must(c.login(fax.Login{Account: "clerk", Password: testPassword}))(t)
+	c.setUp(clerk.SaveDraft(t.Context(), fax.Draft{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: "one"}}}))
+	w := b.post("/fax/one/comment", fields("do=done"))
+	equal(t, c.holders("one"), []string{"clerk"})
+	b.submit("/fax/one/comment", formIn(w, "question").Encode())
+	equal(t, c.holders("one"), []string{""})
+}

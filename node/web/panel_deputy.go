@@ -36,7 +36,7 @@ func (r *request) deputySection(account string, d fax.Deputy, suggested []option
 	s := section{
 		Columns: []string{msg("Deputy"), msg("First day"), msg("Last day")},
 		Form: &panelForm{Action: action, Button: msg("Save"), Values: url.Values{"first": {day(fax.At(r.Now))}}, Inputs: []input{
-			{Name: "deputy", Label: msg("Deputy"), Type: "text", Required: true, Options: suggested},
+			{Name: "deputy", Label: msg("Deputy"), Hint: msg("Sign-in name"), Type: "text", Required: true, Options: suggested},
 			{Name: "first", Label: msg("First day"), Type: "date", Required: true},
 			{Name: "last", Label: msg("Last day"), Type: "date", Required: true},
 		}},

@@ -144,8 +144,8 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 	x.Urgent = fax.IsUrgent(x.Labels)
 	x.pinned = x.Urgent && q.Tasks
 	x.Labels = slices.DeleteFunc(slices.Clone(x.Labels), func(label string) bool { return fax.Fold(label) == fax.UrgentLabel })
-	if slices.ContainsFunc(details.Tasks, withDestination) || slices.ContainsFunc(details.Tasks, fromDestination) {
-		// The reason needs the room, and the labels would be taken for the values of a copy to remove.
+	if slices.ContainsFunc(details.Tasks, withDestination) || slices.ContainsFunc(details.Tasks, fromDestination) || x.State.Sign == "reply" {
+		// The reason or answer needs the room, and the labels would be taken for the values of a copy to remove.
 		x.Labels = nil
 	}
 	x.Time = r.Clock(x.At.Time())

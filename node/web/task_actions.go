@@ -67,6 +67,11 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 		if action == fax.ActionDone && r.isAsked(base.List, id) { // its button is Return
 			one.Action = fax.ActionAnswer
 		}
+		if one.Action == fax.ActionAnswer {
+			if err := r.checkNoUnsentReply(id); err != nil {
+				return nil, err
+			}
+		}
 		requests[i] = &one
 	}
 	if err := r.addIntents(requests...); err != nil {

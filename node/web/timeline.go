@@ -19,6 +19,7 @@ type workView struct {
 	ReturnName    string // of Work.ReturnsTo
 	Answerer      string // the name of Work.ReplyTo, if the user's task has come back from that colleague
 	HandedOver    bool   // to the user
+	Question      bool   // the user holds one; unlike Work.Asked, this ignores an unsent reply
 	Choices       []holderChoice
 	Failed        fax.Filing // the newest failed filing that has not been repeated
 }
@@ -46,6 +47,7 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 			continue
 		}
 		v.HandedOver = v.HandedOver || task.Mine && task.HandedOver && !work.Asked
+		v.Question = v.Question || task.Mine && work.Asked && len(task.Askers) > 0
 		back := task.Turn.Reason == fax.TurnAnswered || task.Turn.Reason == fax.TurnReturned
 		if task.Mine && back && work.ReplyTo != "" && task.Turn.By == work.ReplyTo {
 			v.Answerer = r.personName(work.ReplyTo)
@@ -163,7 +165,7 @@ var entryTexts = map[fax.Action][2]string{
 	fax.ActionClaimReply:  {msg("Took over the prepared reply")},
 	fax.ActionReplyFailed: {msg("The reply failed")},
 
-	fax.ActionFile:         {msg("File#action"), msg("Sent to %s#destination")},
+	fax.ActionFile:         {msg("File#action"), msg("Filed in %s")},
 	fax.ActionFiled:        {msg("Delivered"), msg("Delivered to %s")},
 	fax.ActionFilingFailed: {msg("Failed"), msg("Not delivered to %s")},
 	fax.ActionCancelFiling: {msg("Filing cancelled")},

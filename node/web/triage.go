@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"net/http"
 	"regexp"
@@ -81,6 +82,8 @@ func (r *request) triageFaxes(action fax.Action, ids []string) error {
 	}
 	results, err := r.applyAction(action, ids)
 	switch kind := fax.KindOf(err); {
+	case errors.Is(err, errUnsentReply):
+		return r.askAboutUnsentReply()
 	case kind == fax.Duplicate:
 		return r.askDuplicate(err, r.T("Take over from a colleague?"), r.T("Take over"))
 	case kind == fax.Conflict && subject != "": // the page may already show the next fax

@@ -51,6 +51,12 @@ func (r *rollingFixture) officeWork(t *testing.T, n *node) {
 	if err := errors.Join(admin.AssignTo(ctx, id, []string{name}, []string{ward}), clerk.Comment(ctx, id, "seen"), clerk.SetTitle(ctx, id, name)); err != nil {
 		t.Fatalf("triage at %s: %v", n.name, err)
 	}
+	for _, action := range []fax.Action{fax.ActionAsk, fax.ActionHandOver} { // an older node would ignore the intent
+		_, err := clerk.MoveTask(ctx, fax.TaskRequest{Fax: id, Action: action, Accounts: []string{"admin"}})
+		if kind := fax.KindOf(err); kind != fax.Unavailable && kind != fax.Unsupported {
+			t.Errorf("%s at %s returns %v, want a refusal until all nodes are upgraded", action, n.name, err)
+		}
+	}
 	for _, action := range []fax.Action{fax.ActionDone, fax.ActionReopen} {
 		if result := must(clerk.Triage(ctx, action, []string{id}))(t); !result[0].Changed {
 			t.Errorf("%s at %s: %+v", action, n.name, result)

@@ -38,6 +38,7 @@ type task struct {
 	from         string
 	back         bool // it has returned from somebody who was asked
 	answer       bool // it has returned with an answer of from
+	replaced     bool // its home has had another unclaimed task since it was taken
 	aside        bool
 }
 
@@ -180,6 +181,10 @@ func (p *dossier) add(t task) {
 	p.tasks = slices.DeleteFunc(p.tasks, func(o task) bool {
 		return o.home == t.home && o.holder == t.holder && slices.Equal(o.askers, t.askers)
 	})
+	for i, o := range p.tasks {
+		p.tasks[i].replaced = o.replaced || o.home == t.home && t.holder == ""
+	}
+	t.replaced = t.replaced && t.holder != ""
 	p.tasks = append(p.tasks, t)
 }
 
@@ -362,7 +367,7 @@ func (p *dossier) take(who string) bool {
 	taken = p.remove(who, func(_ string, t task) bool { return t.home == home })
 	t := task{home: home, holder: who}
 	if len(taken) == 1 { // it is still the same person's answer
-		t.from, t.answer = taken[0].from, taken[0].answer
+		t.from, t.answer, t.replaced = taken[0].from, taken[0].answer, taken[0].replaced
 	}
 	p.add(t)
 	return len(taken) > 0
@@ -401,7 +406,7 @@ func (p *dossier) lose(name string) {
 			t.holder, t.askers = name, t.askers[:len(t.askers)-len(t.waiters())+slices.Index(t.waiters(), name)]
 		}
 		back := p.returned(t)
-		back.answer = len(t.askers) == 0 && t.answer && t.from == name // a member has taken their own answer
+		back.answer = len(t.askers) == 0 && t.answer && t.from == name && !t.replaced // a member has taken their own answer
 		p.add(back)
 	}
 	if isDepartment(p.homes[0]) {

@@ -24,8 +24,10 @@ func storedAction(r fax.TaskRequest, w fax.Work) (action, intent fax.Action, err
 	if w.Intents {
 		intent = fax.ActionAnswer
 	}
-	switch {
-	case !w.Can(fax.ActionDone): // a late answer
+	switch holds := w.Can(fax.ActionDone); {
+	case !holds && r.Text == "":
+		return "", "", fax.Errorf(fax.Conflict, "this fax is no longer with you; a late answer needs a comment")
+	case !holds:
 		return fax.ActionReply, intent, nil
 	case w.Asked && (w.Intents || w.DoneReturns || r.Text != ""):
 		return fax.ActionDone, intent, nil

@@ -164,9 +164,9 @@ discardInput("undo");
 if (left) say(left.text, left.action && (() => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message))));
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
-// text. Otherwise its only meaning is preselected, or else a colleague, unless a destination has the same name.
+// text. Otherwise its only meaning is preselected, or else its only colleague, unless a destination has the same name.
 function showChoices(form, offers, kept) {
-  const colleague = !offers.some(o => o.files) && offers.find(o => !o.dials);
+  const colleagues = offers.filter(o => !o.dials), colleague = !offers.some(o => o.files) && colleagues.length === 1 && colleagues[0];
   const chosen = offers.find(o => o.token === kept?.token) ?? (offers.length === 1 ? offers[0] : colleague);
   const list = one("[role=radiogroup]", form);
   list.hidden = offers.length < 2;
@@ -186,9 +186,9 @@ function highlightedColleague(field, offers) {
 
 document.addEventListener("input", ({ target: field }) => {
   if (field.matches("dialog [name=receiver], #forward :is([name=holder], [name=page])")) describeReceiver(field.form);
-  if (field.matches(receiverField)) { // only the server knows the namesakes of a destination
+  if (field.matches(receiverField)) { // only the server knows the namesakes of a destination or an account
     const offers = all("datalist option", field.form).map(option => option.offer);
-    showChoices(field.form, offers.some(o => o.files) ? [] : offers.filter(o => o.value === field.value));
+    showChoices(field.form, offers.some(o => o.files) || offers.filter(o => !o.dials).length > 1 ? [] : offers.filter(o => o.value === field.value));
   }
 });
 for (const type of ["input", "picked"]) document.addEventListener(type, ({ target: field }) => {
@@ -205,8 +205,8 @@ document.addEventListener("offered", ({ target: field, detail }) => {
 });
 document.addEventListener("focusin", ({ target: field }) => {
   if (field.id !== "assign-to") return;
-  const [id, several] = new FormData(field.form).getAll("fax");
-  field.dataset.find = `/fax/${id}/recipients?${new URLSearchParams({ list: field.form.list.value, ...several && { several: 1 } })}`;
+  const [id, second] = new FormData(field.form).getAll("fax"), several = one(".row:has(> :checked) [data-asked]") ? "asked" : "1";
+  field.dataset.find = `/fax/${id}/recipients?${new URLSearchParams({ list: field.form.list.value, ...second && { several } })}`;
 });
 
 document.addEventListener("reset", ({ target: form }) => { if (one(receiverField, form)) showChoices(form, []); });

@@ -72,15 +72,16 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
 	if to.number == "" {
 		e := r.lastEntry(id, actionAssign)
-		if len(e.To) == 0 { // a draft without a received fax, or the user has lost it
+		if len(e.To) == 0 { // a draft without a received fax, or the user has lost the fax
 			e.To = slices.Concat(to.accounts, to.departments)
 		}
-		subject := r.subjectOf(id) // the page goes on to the next fax
-		if partly {
-			subject = r.forwardedPages
+		if id == "" {
+			e.Action = fax.ActionHandOver
 		}
 		text = r.Sentence(r.describeEntry(e))
-		if subject != "" {
+		if partly {
+			text = r.Join(r.Sentence(r.forwardedPages), text)
+		} else if subject := r.subjectOf(id); subject != "" { // the page goes on to the next fax
 			text = r.T("“%s”: %s", subject, text)
 		}
 	}

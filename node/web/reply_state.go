@@ -75,7 +75,7 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 		case own:
 			n.Text = r.T("You are preparing a reply")
 		case reply.From != "":
-			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("Waiting for %s#person", reply.By)
+			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("With %s", reply.By)
 			if reply.From == user {
 				n.Address = "/drafts" // has the button Take back
 			} else if reply.Claimable {

@@ -34,7 +34,7 @@ type row struct {
 	Selectable      bool
 	Version         string // see fax.ItemDetails
 	Urgent          bool
-	Asked           bool   // the user holds a question, which the button Done returns
+	Held, Asked     bool   // the user holds a task, and that is a question
 	pinned          bool   // listed before the faxes that are not urgent
 	order           string // ID of the large order to which a pending fax belongs
 	ascending       bool   // the list begins with the oldest fax
@@ -131,7 +131,11 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 	if snippet != nil && item.Received != nil && x.Title == "" {
 		x.Preview, x.Heading, x.Person = snippet.Line, snippet.Heading, snippet.Person
 	}
-	x.Asked = slices.ContainsFunc(details.Tasks, func(t fax.Task) bool { return t.Mine && !t.HandedOver && len(t.Askers) > 0 })
+	for _, t := range details.Tasks {
+		if t.Mine && t.Holder != "" {
+			x.Held, x.Asked = true, x.Asked || !t.HandedOver && len(t.Askers) > 0
+		}
+	}
 
 	x.State, x.Version = r.rowStatus(item, details, q, x.State), details.Version
 	if c := details.Comment; c != nil {

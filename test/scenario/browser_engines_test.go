@@ -152,7 +152,7 @@ func (u seat) workForADay() {
 	u.write("#forward-to", "nurse")
 	u.write("#forward-say", "Allergic to penicillin")
 	u.press("#forward .main", "")
-	u.expect(`document.body.innerText.includes("Waiting for nurse")`, "true")
+	u.expect(`document.body.innerText.includes("With nurse")`, "true")
 
 	u.open(w.url + "/me")
 	u.press("main [action='/sign-out'] button", "")

@@ -58,7 +58,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	click(".chosen-pages [commandfor=forward]")
 	w.awaitScript(b, ticked, "2")
 	b.keys("nurse\r\r")
-	w.awaitMessage(b, "Page 2 of 3 forwarded.")
+	w.awaitMessage(b, "Page 2 of 3. Asked nurse.")
 	// The excerpt is under Waiting for the clerk who forwarded it, until Undo takes it from the colleague.
 	b.expect(`(await fetch("/waiting").then(r => r.text())).match(/id="row-/g).length`, "1")
 	for _, f := range w.list(fax.TrayOpen) {
@@ -144,7 +144,7 @@ func TestBrowserTickedPages(t *testing.T) {
 		t.Helper()
 		w.awaitScript(b, named, pages)
 		b.write("#forward-to", "nurse\r\r")
-		w.awaitMessage(b, pages+" forwarded.")
+		w.awaitMessage(b, pages+". Asked nurse.")
 		b.expect(ticks, "0")
 	}
 	back := func() {
@@ -225,7 +225,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	click(".actions > [commandfor=forward]")
 	w.awaitScript(b, named, "All 5 pages")
 	b.write("#forward-to", "nurse\r\r")
-	w.awaitMessage(b, "Handed over to nurse.")
+	w.awaitMessage(b, "Asked nurse.")
 	b.open(path + "/history")
 	for _, pages := range []string{"Page 5", "Page 2", "Page 4", "Pages 2 and 5", "Pages 4 and 5"} {
 		b.awaitText(pages + " copied to fax ")

@@ -105,10 +105,10 @@ func TestBrowserHandsOver(t *testing.T) {
 		clerk.write("#forward-say", fmt.Sprint("Please sign, ", i+1, " of 3"))
 		click(clerk, "#forward .main")
 	}
-	clerk.awaitText("Handed over to Dr Berg.")
+	clerk.awaitText("Asked Dr Berg.")
 	w.awaitScript(clerk, `location.pathname + " " + `+rowCount, "/todo 0")
 	clerk.open("/all/faxes")
-	w.awaitScript(clerk, rowNotes, strings.Repeat("|Waiting for Dr Berg", 3)[1:])
+	w.awaitScript(clerk, rowNotes, strings.Repeat("|With Dr Berg", 3)[1:])
 
 	doctor.awaitText("Please sign, 3 of 3") // without a reload
 	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row:not(.handed)").length`
@@ -177,8 +177,7 @@ func TestBrowserHandsOver(t *testing.T) {
 		return fmt.Sprint(signed)
 	})
 	clerk.open("/all/faxes/" + forms[0].ID)
-	// The first form returns, because the administrator had asked the clerk, who has commented.
-	const notes = "With you and admin · Answer from Dr Berg|Faxed back by Dr Berg: sent|Answer from Dr Berg: Please add the report"
+	const notes = "With you and admin · Returned by Dr Berg|Returned by Dr Berg|Returned by Dr Berg: Please add the report"
 	w.awaitScript(clerk, rowNotes, notes)
 	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: sent")
 	look(clerk, "faxed-back")

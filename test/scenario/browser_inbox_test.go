@@ -53,7 +53,7 @@ func TestBrowserInbox(t *testing.T) {
 
 	// A refused action, or one on other faxes, leaves the pane alone.
 	b.keys("#")
-	w.awaitMessage(b, "unless you supervise it")
+	w.awaitMessage(b, "Ask a supervisor of reception")
 	b.press("#row-"+faxes[4].ID+" > input", "#selection")
 	b.keys("e")
 	w.awaitMessage(b, "is selected, but another fax is open")
@@ -74,6 +74,6 @@ func TestBrowserInbox(t *testing.T) {
 	doctor.keys("cStop the tablets")
 	doctor.press("#pane [value=done]", ".nothing")
 	doctor.awaitText("No faxes here")
-	w.awaitScript(b, `document.querySelector(".row.new .state")?.textContent`, "Answer from doctor: Stop the tablets")
+	w.awaitScript(b, `document.querySelector(".row.new .state")?.textContent`, "Returned by doctor: Stop the tablets")
 	w.awaitScript(b, count, "1")
 }

@@ -50,7 +50,7 @@ func TestBrowserTakesHighlightedColleague(t *testing.T) {
 	b.awaitText("There is no account")
 	b.expect(`document.activeElement.id`, "forward-to")
 
-	send("nur", "Hand over to nurse")
+	send("nur", "Ask nurse")
 	nurse := w.north.login(t, "nurse", adminPassword)
 	waitUntil(t, "the nurse has the fax", appearTimeout, func() bool { return len(must(nurse.Inbox(t.Context(), 0))(t)) == 1 })
 }
@@ -82,7 +82,7 @@ func TestBrowserNamesReceivers(t *testing.T) {
 	click(".actions > [commandfor=forward]")
 	b.write("#forward-to", "nurse")
 	w.awaitScript(b, `document.querySelectorAll("#forward-choices input").length`, "2")
-	b.expect(button, "Hand over to nurse")
+	b.expect(button, "Ask nurse")
 	b.expect(message, "false")
 	click("#forward-choices :last-child input")
 	b.expect(button, "Fax to nurse, 0202")
@@ -92,7 +92,7 @@ func TestBrowserNamesReceivers(t *testing.T) {
 	b.checkAccessibility("the choice of a receiver")
 	b.write("#forward-message", "See page 2")
 	click("#forward .main")
-	w.awaitMessage(b, "Page 1 of 2 forwarded.")
+	w.awaitMessage(b, "Being faxed: Page 1 of 2.")
 	if j := w.outgoing(1)[0]; j.Number != "0202" || j.Fax.Pages != 2 {
 		t.Errorf("the fax has %d pages and goes to %s, want a cover page and 0202", j.Fax.Pages, j.Number)
 	}

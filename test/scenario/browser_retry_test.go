@@ -76,7 +76,7 @@ func TestBrowserRetries(t *testing.T) {
 	click(".actions > [commandfor=forward]")
 	b.write("#forward-to", "0771")
 	b.confirmForward()
-	w.awaitMessage(b, "1 fax forwarded.")
+	w.awaitMessage(b, "Being faxed: 1 page.")
 	jobs := func() string { return fmt.Sprint(len(must(w.clerk.Jobs(t.Context(), fax.JobFilter{}))(t))) }
 	w.await("1", jobs)
 
@@ -95,7 +95,7 @@ func TestBrowserRetries(t *testing.T) {
 	}
 	forwardInOutage("0993")
 	b.confirmForward()
-	w.awaitMessage(b, "1 fax forwarded.")
+	w.awaitMessage(b, "Being faxed: 1 page.")
 	w.await("2", jobs)
 	forwardInOutage("0202")
 	b.script(`new Promise(resolve => { const d = document.querySelector("#forward"); d.onclose = () => resolve(""); d.close(); })`)
@@ -103,7 +103,7 @@ func TestBrowserRetries(t *testing.T) {
 	b.confirmForward()
 	b.awaitText("Already sent, or on its way.")
 	click("#question .main")
-	w.awaitMessage(b, "1 fax forwarded.")
+	w.awaitMessage(b, "Being faxed: 1 page.")
 	w.await("4", jobs)
 
 	b.open("/new")

@@ -56,7 +56,7 @@ func TestBrowserTeam(t *testing.T) {
 	clerk.keys("berg\r")
 	clerk.expect("document.activeElement.id", "forward-say")
 	clerk.keys("\tould she do?\r") // typed on the button
-	w.awaitMessage(clerk, "Handed over to Dr Berg.")
+	w.awaitMessage(clerk, "Asked Dr Berg.")
 	shows(nurse, ".holder", "With Dr Berg")
 	clerk.open("/waiting/" + id)
 	doctor.open("/todo/" + id)
@@ -64,22 +64,23 @@ func TestBrowserTeam(t *testing.T) {
 	doctor.do("add a note", chromedp.KeyEvent("\r", chromedp.KeyModifiers(chromedp.ModifierShift)))
 	reads(clerk, "Note: Looking")
 	nurse.keys("\r\r")
-	shows(nurse, "#question", "Handed over to Dr Berg: What should she do?")
+	shows(nurse, "#question", "Asked Dr Berg: What should she do?")
 	look(nurse, "outdated")
 	click(nurse, "#question .quiet")
 	shows(nurse, "#forward", "Nothing was changed.")
 	nurse.expect(`document.querySelector("#forward-to").value`, "berg")
 	click(nurse, "#forward .quiet")
 
-	// The answer returns to the department, where the other clerk replies.
-	shows(doctor, ".comments", "Done returns this fax")
+	// The answer returns to the department, where the other clerk asks again.
+	shows(doctor, ".comments", "asked by clerk")
 	doctor.write("#comment", "Which dose?")
 	look(doctor, "phone")
 	doctor.keys("\r")
 	reads(nurse, "Which dose?")
 	shows(nurse, ".holder", "Unclaimed · reception · for clerk")
 	look(nurse, "answered")
-	nurse.keys("c5 mg\r")
+	nurse.keys("c5 mg")
+	click(nurse, "#pane [value=ask]")
 	reads(doctor, "5 mg")
 
 	// A correction arrives while the doctor types.
@@ -89,10 +90,9 @@ func TestBrowserTeam(t *testing.T) {
 	shows(doctor, "#work", "comment withdrawn")
 	click(doctor, "#pane [value=done]")
 	shows(doctor, "#question", "Comment withdrawn")
-	doctor.expect(`document.querySelector("#question [name=reply-to]").value`, "nurse")
 	look(doctor, "outdated-phone")
 	click(doctor, "#question .main")
-	shows(doctor, ".toast", "Done, and returned to")
+	shows(doctor, ".toast", "Returned to reception")
 
 	reads(nurse, "Stop the tablets")
 	nurse.keys("t!")

@@ -58,7 +58,7 @@ func TestBrowserWaiting(t *testing.T) {
 
 	b.press("#menu [href='/waiting']", ".nothing")
 	succeed(w.clerk.Assign(ctx, urgent, []string{"nurse", "admin"}))
-	w.awaitScript(b, `document.querySelector(".row .state")?.textContent`, "Waiting for admin, nurse")
+	w.awaitScript(b, `document.querySelector(".row .state")?.textContent`, "With admin, nurse")
 	must(w.clerk.Triage(ctx, fax.ActionTake, []string{faxes[0].ID}))(t)
 	w.awaitScript(b, rowCount, "2")
 	b.press("#filter summary", "#filter [href*='holder=clerk']")

@@ -92,7 +92,7 @@ func followReferral(b *browser) {
 	b.press(".actions > [commandfor=forward]", "#forward-to")
 	b.keys("doctor\r")
 	b.write("#forward-say", "How soon should we book him?\r")
-	b.awaitText("Handed over to Dr Helen Okafor")
+	b.awaitText("Asked Dr Helen Okafor")
 	awaitHandover()
 
 	b.do("use a phone", chromedp.EmulateViewport(390, 800))

@@ -148,8 +148,11 @@ function showCount() {
   ticked = new Map(selected().map(row => [idOf(row), ticked.get(idOf(row)) ?? row.dataset.version]));
   const count = one("#selection output");
   if (count) count.textContent = t("%d selected", selected().length);
-  const finish = one("#finish-selected"), asked = selected().filter(row => one("[data-asked]", row)).length;
-  if (finish) finish.textContent = !asked ? t("Done#action") : asked === selected().length ? t("Return#selection") : t("Done, and return %d", asked);
+  const [asked, held] = ["[data-asked]", "[data-held]"].map(mark => selected().filter(row => one(mark, row)).length);
+  const finish = one("#finish-selected"), others = selected().length - asked;
+  if (finish) finish.textContent = !asked ? t("Done#action") : others ? t("Done, and return %d", asked) : t("Return#selection");
+  one("#selection [value=release]")?.toggleAttribute("hidden", !held);
+  one("#selection .quiet[value=take]")?.toggleAttribute("hidden", held > 0 && held === selected().length);
 }
 
 // selectAll selects every fax of the list, or none. No action is possible until the last rows have loaded.

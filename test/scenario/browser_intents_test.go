@@ -1,0 +1,101 @@
+//go:build linux
+
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// TestBrowserAsksAndHandsOver has a department hand a fax over to a clerk who files it, and move an ill doctor's faxes.
+func TestBrowserAsksAndHandsOver(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	tab, w, ctx := startChromium(t), newWard(t), t.Context()
+	archive := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(archive.Close)
+	if err := cmp.Or(
+		w.admin.AddAccount(ctx, "lee", adminPassword, fax.MaySend),
+		w.admin.AddAccount(ctx, "ada", adminPassword, fax.MaySend),
+		w.admin.SetFullName(ctx, "ada", "Ada Okafor"),
+		w.admin.PutRoute(ctx, fax.Route{Number: ownNumber}),
+		w.admin.AddDepartment(ctx, "ward", fax.DepartmentEdit{Members: []string{"clerk", "nurse"}, Numbers: []string{ownNumber}}),
+	); err != nil {
+		t.Fatal(err)
+	}
+	records := fax.FilingDestination{Name: "Archive", Kind: fax.KindWebhook, Address: archive.URL, Everybody: true}
+	records.Fields = []fax.FilingField{{Name: "Patient"}}
+	must(w.admin.PutFilingDestination(ctx, fax.FilingDestinationChange{FilingDestination: records}))(t)
+	w.arrive(3)
+	faxes := w.list(fax.TrayOpen)
+	clerk, nurse := tab(w.url, 1366, 768), tab(w.url, 1366, 768)
+	for account, b := range map[string]*browser{"clerk": clerk, "nurse": nurse} {
+		b.signIn(account, adminPassword)
+		w.awaitScript(b, "document.readyState", "complete")
+		b.recordMessages()
+	}
+	click := func(b *browser, selector string) { t.Helper(); b.do("click", chromedp.Click(chromedp.CSS(selector))) }
+	shiftEnter := chromedp.KeyEvent("\r", chromedp.KeyModifiers(chromedp.ModifierShift))
+	const buttons = `[...document.querySelectorAll("dialog[open] .intent > *")].map(e => e.innerText).join("|")`
+	inbox := func(account string) string {
+		return fmt.Sprint(len(must(w.north.login(t, account, adminPassword).SearchFaxes(ctx, fax.Query{ToDo: true}))(t)))
+	}
+
+	// A note does not bring back a fax that was handed over and is filed.
+	nurse.keys("fclerk\rPlease file it")
+	w.awaitScript(nurse, buttons, "Ask clerk|Comes back to ward|Hand over to clerk|clerk finishes it")
+	nurse.checkAccessibility("the two ways to send a fax")
+	nurse.do("hand over", shiftEnter)
+	w.awaitMessage(nurse, "Handed over to clerk.")
+	clerk.open("/todo/" + faxes[0].ID)
+	clerk.awaitText("A note does not return this fax.")
+	clerk.keys("cPhoned the ward\r")
+	clerk.awaitText("Note: Phoned the ward")
+	clerk.press(".actions > [data-file]", "#parts .field input")
+	clerk.write("#parts .field input", "2046963")
+	clerk.press("#filing .main", "#rows")
+	w.await("1", func() string { return fmt.Sprint(len(w.list(fax.TrayDone))) })
+	if got := inbox("nurse"); got != "2" {
+		t.Fatalf("the department has %s open faxes, want the other 2", got)
+	}
+
+	// The doctor who was asked about the others falls ill.
+	for _, f := range faxes[1:] {
+		must(w.clerk.MoveTask(ctx, fax.TaskRequest{Fax: f.ID, Action: fax.ActionAsk, Accounts: []string{"lee"}}))(t)
+	}
+	nurse.open("/waiting")
+	nurse.recordMessages()
+	nurse.keys("x")
+	nurse.press("[data-select=all]", "#row-"+faxes[2].ID+" > input:checked")
+	nurse.keys("fDr. Okafor\r\r")
+	nurse.awaitText("The question of clerk ends.")
+	click(nurse, "#question .main")
+	w.awaitMessage(nurse, "Asked Ada Okafor (taken over from lee): 2 faxes.")
+	if lee, ada := inbox("lee"), inbox("ada"); lee != "0" || ada != "2" {
+		t.Fatalf("lee has %s faxes and ada %s, want 0 and 2", lee, ada)
+	}
+
+	// Done's key returns a selection, without a comment.
+	doctor := tab(w.url, 1366, 768)
+	doctor.signIn("ada", adminPassword)
+	w.awaitScript(doctor, "document.readyState + "+rowCount, "complete2")
+	doctor.keys("J")
+	w.awaitScript(doctor, `document.querySelector("#selection .main[value=done]").innerText`, "Return")
+	doctor.keys("e")
+	w.await("2", func() string { return inbox("nurse") })
+
+	// A search leaves no word in the address, and survives a reload.
+	clerk.open("/todo")
+	clerk.keys("/Phoned")
+	w.awaitScript(clerk, `location.search.includes("q=") + " " + `+rowCount, "true 1")
+	clerk.open(clerk.script("location.pathname + location.search"))
+	clerk.expect(`/phoned/i.test(location.href + document.title) + " " + document.querySelector("#search").value`, "false Phoned")
+}

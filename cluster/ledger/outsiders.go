@@ -32,8 +32,15 @@ func (d *delta) formerOutsiders(f *receivedRecord, by string) []owner {
 	return filter(v.outsiders(), func(o owner) bool { return !v.isOpen(o) && !containsOwner(involved, o) && !containsOwner(v.away, o) })
 }
 
-// Outsiders returns the outsiders of a received fax from whom a member of its departments may take it back. It omits
-// those who work on it for somebody else.
+// mayTakeBack reports whether the homes may take the fax from an outsider: one of them has it, and the outsider is not
+// working on it for another home.
+func (g *taskGraph) mayTakeBack(homes []owner, outsider owner) bool {
+	others := filter(g.homes(), func(home owner) bool { return !containsOwner(homes, home) })
+	forOthers := slices.ContainsFunc(g.linksAbove(outsider), func(l taskLink) bool { return containsOwner(others, l.from) })
+	return slices.ContainsFunc(homes, g.has) && !(g.isOpen(outsider) && forOthers)
+}
+
+// Outsiders returns the accounts from which a member may take back a received fax of the member's departments.
 func (l *Ledger) Outsiders(id, member string) ([]string, error) {
 	return query(l.view, func(d *delta) []string {
 		f := load[receivedRecord](d, inReceived, id)
@@ -41,25 +48,31 @@ func (l *Ledger) Outsiders(id, member string) ([]string, error) {
 			return nil
 		}
 		v := d.viewOf(f, Worker{Account: member})
-		others := filter(v.homes(), func(home owner) bool { return !containsOwner(v.teams, home) && !home.is(v.self) })
-		return namesOf(filter(v.outsiders(), func(o owner) bool {
-			forOthers := slices.ContainsFunc(v.linksAbove(o), func(l taskLink) bool { return containsOwner(others, l.from) })
-			return len(v.teams) > 0 && !(v.isOpen(o) && forOthers)
-		}))
+		return namesOf(filter(v.outsiders(), func(o owner) bool { return v.mayTakeBack(v.teams, o) }))
 	})
 }
 
-// withdrawParts takes the parts of f from those of its former outsiders who got them only with f.
-func (c WithdrawFax) withdrawParts(d *delta, f *receivedRecord, outsiders []owner) {
+// withdrawParts takes the parts of f from those outsiders among accounts who got them only with f. It does so as far as
+// the author's departments, or else the other recipients of f, may take each part back.
+func (c WithdrawFax) withdrawParts(d *delta, f *receivedRecord, accounts []owner) {
+	v := d.viewOf(f, Worker{Account: actionOf(c).account()})
+	outsiders, homes := v.outsiders(), v.teams
+	if len(homes) == 0 {
+		homes = filter(f.recipients(), func(o owner) bool { return !containsOwner(outsiders, o) })
+	}
 	for _, e := range d.timelineOf(refReceived + f.ID).Entries {
 		for _, id := range e.Parts {
 			part, t := load[receivedRecord](d, inReceived, id), d.timelineOf(refReceived+id)
-			inherited := func(o owner) bool {
-				named := func(e timelineEntry) bool { return e.Action == fax.ActionSend && fax.Names(e.To, o.Name) && !e.Undone }
-				return part != nil && part.isFor(o) && !d.inTeam(part, o) && !slices.ContainsFunc(t.Entries, named)
+			if part == nil {
+				continue
 			}
-			if names := namesOf(filter(outsiders, inherited)); len(names) > 0 {
-				_, _ = WithdrawFax{ID: id, Accounts: names, Reopen: true, By: c.By, Node: c.Node, At: c.At}.apply(d) // they all have the part
+			inherited := func(o owner) bool {
+				sent := func(e timelineEntry) bool { return e.Action == fax.ActionSend && fax.Names(e.To, o.Name) && !e.Undone }
+				return containsOwner(outsiders, o) && part.isFor(o) && !d.inTeam(part, o) && !slices.ContainsFunc(t.Entries, sent)
+			}
+			names := namesOf(filter(accounts, func(o owner) bool { return inherited(o) && v.graphOf(part).mayTakeBack(homes, o) }))
+			if len(names) > 0 {
+				_, _ = WithdrawFax{ID: id, Accounts: names, Reopen: true, By: c.By, Node: c.Node, At: c.At}.apply(d) // they all have it
 			}
 		}
 	}

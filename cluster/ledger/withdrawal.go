@@ -43,8 +43,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		gone = append(gone, owner{f.Assigned[i], f.Born[i]})
 	}
 	if d.usesRevision9() && !slices.ContainsFunc(gone, d.actor(actionOf(c).account()).is) { // not by emptying one's own trash
-		outsiders := d.attendance().graphOf(f).outsiders()
-		c.withdrawParts(d, f, filter(gone, func(o owner) bool { return containsOwner(outsiders, o) }))
+		c.withdrawParts(d, f, gone)
 	}
 	var reopened []owner
 	if c.Release && len(gone) == 1 {

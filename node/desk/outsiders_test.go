@@ -37,6 +37,9 @@ func TestOutsiders(t *testing.T) {
 		{"clerk ask doctor, doctor split, other withdraw doctor, " + part, ward, "clerk other"},
 		{"clerk ask doctor, clerk ask-page doctor, other withdraw doctor, " + part, doctor, "doctor (clerk) (other)"},
 		{"old-peer, clerk send doctor, doctor answer, clerk split, new-peer, " + part + ", other withdraw doctor", ward, "clerk other"},
+		{"clerk ask doctor, doctor split, " + part + ", clerk pass-on lab, open batch, other withdraw doctor, " + part, "doctor tech reader", ""},
+		{"clerk ask doctor, clerk split, clerk pass-on lab, tech withdraw doctor, " + part, doctor, "clerk other"},
+		{"open private, clerk ask doctor, clerk split, admin withdraw doctor, " + part, "clerk reader", "clerk"},
 
 		// Passing on
 		{answered + ", clerk pass-on lab", "tech reader", "tech"},

@@ -107,9 +107,9 @@ func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 	case t.Turn.Reason == fax.TurnReturned && r.away(t.Turn.By) != "":
 		return warnBadge(r.T("Back from %s", from) + " · " + r.away(t.Turn.By))
 	case t.Turn.Reason == fax.TurnReturned && forColleague:
-		return warnBadge(r.T("Given back by %s for %s", from, r.personName(t.For)))
+		return warnBadge(r.T("Back from %s for %s#row", from, r.personName(t.For)))
 	case t.Turn.Reason == fax.TurnReturned:
-		return warnBadge(r.T("Given back by %s", from))
+		return warnBadge(r.T("Back from %s", from))
 	}
 	b := badge{Sign: "forward"}
 	switch answered := t.Turn.Reason == fax.TurnAnswered; {

@@ -146,7 +146,8 @@ func (r *request) lastEntry(id string, action fax.Action) fax.TimelineEntry {
 	return fax.TimelineEntry{Action: action}
 }
 
-// comment handles the buttons of the comment field. The default returns the fax if the user was asked.
+// comment handles the buttons of the comment field. A form without one is that of an earlier release, and
+// replies if the user can.
 func (r *request) comment() error {
 	id, action := r.PathValue("id"), fax.Action(r.field("do"))
 	switch {
@@ -160,8 +161,8 @@ func (r *request) comment() error {
 			return err
 		}
 		action = fax.ActionNote
-		if work.Asked {
-			action = fax.ActionAnswer
+		if work.Can(fax.ActionReply) {
+			action = fax.ActionReply
 		}
 	}
 	return r.triageFaxes(action, []string{id})

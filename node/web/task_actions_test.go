@@ -92,7 +92,7 @@ func TestTakeOverAsks(t *testing.T) {
 	equal(t, strings.Contains(b.get("/fax/one").Body.String(), "Taken over from ana"), true)
 }
 
-func TestCommentReturnsByDefault(t *testing.T) {
+func TestCommentRepliesByDefault(t *testing.T) {
 	c, b := newTeam(t)
 	posts := func(form string, want fax.Action) {
 		t.Helper()
@@ -102,7 +102,7 @@ func TestCommentReturnsByDefault(t *testing.T) {
 	posts("text=Nobody+asked", fax.ActionNote)
 	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionSend, Accounts: []string{"clerk"}})
 	posts("text=Looking&do=note", fax.ActionNote)
-	posts("text=Penicillin", fax.ActionAnswer)
+	posts("text=Penicillin", fax.ActionReply)
 	posts("retract="+c.lastEntry("one").Comment.ID, fax.ActionRetract)
 	equal(t, strings.Contains(b.get("/fax/one").Body.String(), "Penicillin"), false)
 }
@@ -173,4 +173,11 @@ func TestRowNamesOnlyWhoFinished(t *testing.T) {
 	b.submit("/triage", "do=done&fax=one")
 	c.act(fax.TaskRequest{Fax: "two", Action: fax.ActionDone})
 	equal(t, matches(b.get("/all/faxes").Body.String(), `>Done by (.*?)<`), []string{"ana"})
+}
+
+func TestLabelKeepsItsComma(t *testing.T) {
+	c, b := newTeam(t)
+	c.setUp(c.admin.SetLabels(t.Context(), "one", []string{"Name=Berg, Eva"}))
+	b.submit("/fax/one/title", url.Values{"was-labels": {"Name=Berg, Eva"}, "labels": {"Name=Berg, Eva, recall"}}.Encode())
+	equal(t, must(c.admin.ReceivedFax(t.Context(), "one"))(t).Labels, []string{"Name=Berg, Eva", "recall"})
 }

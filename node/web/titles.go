@@ -9,11 +9,7 @@ import (
 
 // setTitle saves the title and the labels of fax id, each only if the user has edited it.
 func (r *request) setTitle(id string) error {
-	var labels []string
-	for label := range strings.FieldsFuncSeq(r.PostFormValue("labels"), func(c rune) bool { return c == ',' || c == '、' }) {
-		labels = append(labels, strings.TrimSpace(label))
-	}
-	labels = slices.DeleteFunc(labels, func(label string) bool { return label == "" })
+	labels := splitLabels(r.PostFormValue("labels"))
 	if err := fax.CheckLabels(labels); err != nil {
 		return err
 	}
@@ -21,7 +17,7 @@ func (r *request) setTitle(id string) error {
 	if title := r.PostFormValue("title"); !r.PostForm.Has("was-title") || title != r.PostFormValue("was-title") {
 		err = r.visit.SetTitle(r.Context(), id, title)
 	}
-	if err != nil || r.PostFormValue("labels") == r.PostFormValue("was-labels") { // a label from the API may contain a comma
+	if err != nil || r.PostFormValue("labels") == r.PostFormValue("was-labels") {
 		return err
 	}
 	f, _, err := r.visit.LookUpFax(r.Context(), id)
@@ -29,6 +25,7 @@ func (r *request) setTitle(id string) error {
 		return err
 	}
 	if f != nil && r.PostForm.Has("was-labels") {
+		labels = rejoinLabels(labels, f.Labels)
 		for _, label := range f.Labels { // keep those that a colleague has added since the form was loaded
 			if !strings.Contains(", "+r.PostFormValue("was-labels")+", ", ", "+label+", ") && !fax.Names(labels, label) {
 				labels = append(labels, label)
@@ -36,4 +33,25 @@ func (r *request) setTitle(id string) error {
 		}
 	}
 	return r.visit.SetLabels(r.Context(), id, labels)
+}
+
+func splitLabels(text string) (labels []string) {
+	for label := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == ',' || c == '、' }) {
+		labels = append(labels, strings.TrimSpace(label))
+	}
+	return slices.DeleteFunc(labels, func(label string) bool { return label == "" })
+}
+
+// rejoinLabels restores those of the stored labels that splitLabels has cut at their commas. The second half of a filed
+// value such as "Name=Berg, Eva" would otherwise become an ordinary label, which more people see.
+func rejoinLabels(typed, stored []string) []string {
+	for _, label := range stored {
+		pieces := splitLabels(label)
+		for i := 0; len(pieces) > 1 && i+len(pieces) <= len(typed); i++ {
+			if slices.Equal(typed[i:i+len(pieces)], pieces) {
+				typed = slices.Replace(typed, i, i+len(pieces), label)
+			}
+		}
+	}
+	return typed
 }

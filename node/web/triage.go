@@ -44,7 +44,7 @@ var outcomes = map[fax.Action]struct {
 	fax.ActionDiscard: {msg("%d fax moved to everybody's trash.|%d faxes moved to everybody's trash."), fax.ActionRestore},
 	fax.ActionRestore: {msg("%d fax restored.|%d faxes restored."), fax.ActionTrash},
 	fax.ActionErase:   {msg("%d fax removed from the trash; others can still see it.|%d faxes removed from the trash; others can still see them."), ""},
-	actionWithdraw:    {msg("%d fax recalled.|%d faxes recalled."), ""},
+	actionWithdraw:    {msg("%d fax taken back.|%d faxes taken back."), ""},
 	fax.ActionTake:    {msg("%d fax taken.|%d faxes taken."), fax.ActionRelease},
 	fax.ActionRelease: {msg("%d fax given back.|%d faxes given back."), fax.ActionTake},
 	actionAssign:      {msg("%d fax sent.|%d faxes sent."), fax.ActionRecall},

@@ -13,6 +13,9 @@ import (
 // recallWithin is how long the author of an assignment may undo it without the right to assign.
 const recallWithin = 10 * time.Minute
 
+var errOnlyOutsiders = fax.Errorf(fax.NotAllowed,
+	"a member can take a fax back only from outsiders who have it for the department, and not from their deputies; ask a supervisor")
+
 func recent(a ledger.Assignment) bool { return access.Now().Time().Sub(a.At.Time()) <= recallWithin }
 
 // Withdraw removes the assignment of a received fax to accounts or departments. It needs the assign
@@ -48,6 +51,9 @@ func (d Drawers) authorizeWithdraw(ctx context.Context, id string, accounts, dep
 	last, err := d.Ledger.LastAssignment(f.ID)
 	if err == nil && (last.By != a.By() || !recent(last) || !within(accounts, last.Accounts) || !within(departments, last.Departments)) {
 		err = s.refusal()
+		if len(s.teams) > 0 {
+			err = errOnlyOutsiders
+		}
 	}
 	return a, f, err
 }

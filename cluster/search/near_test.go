@@ -163,6 +163,9 @@ func TestPreview(t *testing.T) {
 		{"Patient: Ida Berg \nSodium \nPatient name: Eva Novak \n", ""},
 		{"Re: Mr Hartley \nRe: Mr Novak \nRe: Ms Berg \n", ""},
 		{"Patient: Ida Maria Berg \nPatient: Berq, Ida \n", "Patient: Ida Maria Berg"},
+		{"North Clinic\rName First name DOB\rBERG Ida 12.03.1950\rSodium \n", "BERG Ida 12.03.1950 Sodium"},
+		{"North Clinic\rI saw Ida Berg (born 12.03.1950) today \n", "Ida Berg"},
+		{"I saw Ida Berg (born 12.03.1950) \nI saw Eva Novak (born 1.2.1960) \n", ""},
 		{"Re: your urgent request \nRe: Ida Berg \n", "Re: your urgent request"},
 	}
 	for i, c := range cases {

@@ -33,8 +33,8 @@ var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
 var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(/|of|von) ?\d`)
 
 // Preview returns a line that tells the text from others of the same sender: one that names a
-// person or a subject, or else the first lines of prose below the letterhead. It returns "" if there is none,
-// or if the pages name different people, because the first name would hide the others.
+// person or a subject, or else a name that stands before a date of birth, or else the first lines of prose below
+// the letterhead. It returns "" if there is none, or if labels name different people, because the first would hide the others.
 func (t Text) Preview() string {
 	var lines []string
 	pages := strings.Split(string(t), "\n")
@@ -52,7 +52,13 @@ func (t Text) Preview() string {
 		}
 		break
 	}
+	if from >= 0 && from+1 < len(lines) && isTableHead(lines[from]) {
+		from++
+	}
 	if from < 0 {
+		if name := soleName(pages); name != "" {
+			return name
+		}
 		if last := slices.IndexFunc(lines[:min(len(lines), letterheadLines)], contactLine.MatchString); slices.ContainsFunc(lines[last+1:], isProse) {
 			lines = lines[last+1:]
 		}
@@ -65,6 +71,26 @@ func (t Text) Preview() string {
 		}
 	}
 	return strings.Join(words[:min(len(words), previewWords)], " ")
+}
+
+// isTableHead reports whether a line has only the names of fields, as in "Name First name DOB".
+func isTableHead(line string) bool {
+	words := NameWords(line)
+	return len(words) > 2 && !slices.ContainsFunc(words[:3], func(word string) bool { return !slices.Contains(otherFields, word) })
+}
+
+// soleName returns the name that Named finds on one of the first pages, or "" if a page names somebody else.
+func soleName(pages []string) string {
+	var first NamedPage
+	for i, page := range pages {
+		switch named, ok := Text(page).Named(); {
+		case ok && first.Name == "":
+			first = named
+		case ok && named.Differs(first), first.Name == "" && i+1 >= previewPages:
+			return ""
+		}
+	}
+	return first.Name
 }
 
 // isBatch reports whether the lines that match cue name different people on different pages. Two

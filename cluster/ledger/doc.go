@@ -11,7 +11,7 @@
 //   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts,
 //     draft_handover, replies.
 //   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.
-//   - Whose turn it is: turns, handovers, inbox*.
+//   - Whose turn it is: turns, handovers, task_*, outsiders, inbox*.
 //   - Notification: events, alarms, escalation, deliver*, destinations, mail*.
 //   - Audit and deletion: activity*, segments, retention*, deletion, traces, tombstone_expiry.
 //   - Cluster: members, join_tokens, key_rotation, settings, policy, snapshot, rebuild, maintenance, object*.

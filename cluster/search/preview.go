@@ -32,9 +32,9 @@ var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
 // headerLine matches the time of day or the page count in the header line of a fax machine.
 var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(/|of|von) ?\d`)
 
-// Preview returns a line that tells the text from others of the same sender: one that names a
-// person or a subject, or else a name that stands before a date of birth, or else the first lines of prose below
-// the letterhead. It returns "" if there is none, or if labels name different people, because the first would hide the others.
+// Preview returns a line that tells the text from others of the same sender: one that names a person or a subject, or
+// else a name before a date of birth, or else the first lines of prose below the letterhead. It returns "" if there is
+// none, or if labels name different people, because the first name would hide the others.
 func (t Text) Preview() string {
 	var lines []string
 	pages := strings.Split(string(t), "\n")

@@ -10,13 +10,13 @@
 //
 // A handler is a method of request, with a row in Server.Handler. Most files hold the handlers of one subject:
 //   - Core: server, guard, desk, visits, forms, render, menu, language, events, failover, health.
-//   - Shared by forms and lists: idempotency, edit_merge, list_filter, long_list, person_names.
+//   - Shared by forms and lists: idempotency, edit_merge, list_filter, long_list, person_names, sealed_query.
 //   - Signing in and one's own account: auth, sign_in, single_sign_on, totp, recent_sign_in, account_link,
 //     settings, panel_deputy.
 //   - Sending: compose, draft, draft_merge, saved_drafts, handed_drafts, recipients, recipient_list, preview,
 //     quality, sheet_choice, confirm, ownership, orders, reschedule, unsend.
 //   - Lists of faxes: drawers, list_place, rows, batch, triage, junk, print, status_text, conflicts.
-//   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, reply*,
+//   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, intents, reply*,
 //     fill, signature, titles, holders, found, views, retention_hold, filing*, excerpt.
 //   - Address books: book*.
 //   - People: people*, person, person_form, groups, offboarding, panel_people.

@@ -45,9 +45,6 @@ type faxView struct {
 // Subject returns the heading of the fax, which is the first line of its row.
 func (p *faxView) Subject() string { return cmp.Or(p.Title, p.caption, p.preview, p.Name) }
 
-// LabelList returns the labels of a received fax as the title form shows them.
-func (p *faxView) LabelList() string { return strings.Join(p.received.Labels, ", ") }
-
 // Urgent reports whether the fax comes first in the inbox.
 func (p *faxView) Urgent() bool { return fax.IsUrgent(p.received.Labels) }
 

@@ -222,8 +222,7 @@ func (r *request) colleagueNamed(id, text string) (receiver, error) {
 	if len(offers) == 1 && offers[0].isNamed(text) {
 		return offers[0].receiver, nil
 	}
-	offers = slices.DeleteFunc(offers, func(o forwardOffer) bool { return o.Dials || o.Files })
-	if len(offers) == 0 {
+	if !slices.ContainsFunc(offers, func(o forwardOffer) bool { return !o.Dials && !o.Files }) {
 		return assigneesNamed(text), nil // the desk explains why it refuses them
 	}
 	return receiver{}, chooseAmong(offers)

@@ -186,7 +186,7 @@ func (r *request) readReceivers(id, text string) ([]forwardOffer, error) {
 	if len(offers) == 1 && offers[0].receiver.isOneAccount() && !offers[0].Dials { // the account khan, and Omar Khan
 		completions, _ := r.completeAssignees(id, text) // offerAssignees has reported any error
 		for _, o := range completions {
-			if o.Token != offers[0].Token && o.isNamed(text) {
+			if o.isNamed(text) && !fax.Names(o.receiver.accounts, text) {
 				offers = append(offers, o)
 			}
 		}

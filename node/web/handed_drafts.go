@@ -120,23 +120,30 @@ func (r *request) nextHanded() error {
 	return nil
 }
 
-// handDraft handles the dialog of an open draft. It takes the colleague's account or full name.
+// handDraft handles the dialog of an open draft. It takes the colleague's account, or whole words of their name.
 func (r *request) handDraft() error {
-	colleague := cmp.Or(r.field("colleague"), r.field("who"))
+	colleague, typed := r.field("colleague"), r.field("who")
 	if to, _ := parseReceiver(r.field("receiver")); len(to.accounts) == 1 {
 		colleague = to.accounts[0]
 	}
+	var candidates, named []forwardOffer
+	if colleague == "" {
+		d, _ := r.visit.Draft(r.Context(), r.field("draft")) // handOver reports the error
+		candidates, _ = r.offerColleagues(d.Field("original"), typed)
+		named = slices.DeleteFunc(slices.Clone(candidates), func(o forwardOffer) bool { return !o.isNamed(typed) })
+	}
+	if len(named) > 1 {
+		return chooseAmong(named)
+	}
+	colleague = cmp.Or(colleague, typed) // an account need not be among the candidates
 	original, err := r.handOver(r.field("draft"), colleague)
-	if fax.KindOf(err) == fax.NotFound {
-		switch named, similar := r.colleaguesNamed(original, colleague); {
-		case len(named) > 1:
-			return fax.Errorf(fax.Invalid, "Several colleagues have this name. Choose one from the list.")
-		case len(named) == 1:
-			colleague = named[0]
-			_, err = r.handOver(r.field("draft"), colleague)
-		case len(similar) > 0:
-			return fax.Errorf(fax.NotFound, "No colleague has exactly this name. Did you mean %s?", strings.Join(similar, "; "))
-		}
+	switch {
+	case fax.KindOf(err) != fax.NotFound:
+	case len(named) == 1:
+		colleague = named[0].Value
+		_, err = r.handOver(r.field("draft"), colleague)
+	case len(candidates) > 0:
+		return chooseAmong(candidates)
 	}
 	if err != nil {
 		return r.afterAction(err)
@@ -234,31 +241,44 @@ func (r *request) heldOriginal(id, colleague string) *heldOriginal {
 
 // colleagues serves the suggestions for handDraft.
 func (r *request) colleagues() error {
-	words, offers := strings.TrimSpace(r.FormValue("words")), []forwardOffer{}
-	names, err := r.findColleagues(r.FormValue("original"), words)
+	original, words := r.FormValue("original"), strings.TrimSpace(r.FormValue("words"))
+	if !r.Form.Has("offers") { // a page of an earlier release
+		names, err := r.findColleagues(original, words)
+		if err != nil {
+			return err
+		}
+		return r.json(names)
+	}
+	offers, err := r.offerColleagues(original, words)
 	if err != nil {
 		return err
 	}
-	if !r.Form.Has("offers") { // a page of an earlier release
-		return r.json(names)
+	for _, o := range offers {
+		if words != "" && o.isNamed(words) {
+			o.Typed = true
+			offers = append(offers, o)
+		}
 	}
-	fits := search.NameMatcher(words)
+	return r.json(offers)
+}
+
+// offerColleagues returns the offers of the colleagues for a draft whom typed may mean. The result is never nil.
+func (r *request) offerColleagues(original, typed string) ([]forwardOffer, error) {
+	names, err := r.findColleagues(original, typed)
+	if name := r.visit.PersonName(r.Context(), typed); name != "" && !fax.Names(slices.Collect(maps.Keys(names)), typed) {
+		names[typed] = name // any account can get a draft
+	}
+	offers, fits := []forwardOffer{}, search.NameMatcher(typed)
 	for _, account := range slices.Sorted(maps.Keys(names)) {
 		name := names[account]
 		if name != account { // full names are not unique
 			name += " (" + account + ")"
 		}
 		if fits(name) {
-			offers = append(offers, r.offerDraft(account, name, r.FormValue("original")))
+			offers = append(offers, r.offerDraft(account, name, original))
 		}
 	}
-	for _, o := range offers {
-		o.Typed = o.Value == words || len(offers) == 1 && fax.Fold(names[o.Value]) == fax.Fold(words)
-		if o.Typed {
-			return r.json(append(offers, o))
-		}
-	}
-	return r.json(offers)
+	return offers, err
 }
 
 // findColleagues returns full names by account: of the members of the user's departments, and of the
@@ -278,23 +298,6 @@ func (r *request) findColleagues(original, typed string) (map[string]string, err
 		names[account] = r.personName(account)
 	}
 	return names, unlessRefused(err)
-}
-
-// colleaguesNamed returns the suggested accounts whose full name is typed, and the first few full
-// names that only contain it.
-func (r *request) colleaguesNamed(original, typed string) (accounts, similar []string) {
-	names, _ := r.findColleagues(original, typed) // the caller reports the unknown account
-	typed = fax.Fold(typed)
-	for account, name := range names {
-		switch folded := fax.Fold(name); {
-		case folded == typed:
-			accounts = append(accounts, account)
-		case strings.Contains(folded, typed) && fax.Fold(account) != typed:
-			similar = append(similar, name)
-		}
-	}
-	slices.Sort(similar)
-	return accounts, similar[:min(len(similar), maxSuggestions)]
 }
 
 // checkHolder refuses a form whose draft has been handed over or taken back since the page was loaded.

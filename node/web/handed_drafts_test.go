@@ -41,11 +41,11 @@ func handoverDesk(assigned []string, mayWithdraw bool) *fakeDesk {
 func TestHandoverNamesPartialMatches(t *testing.T) {
 	b := signedInAt(t, fakeLogin{handoverDesk(nil, false)})
 	for typed, want := range map[string]string{
-		"okafor": "Did you mean Dr Helen Okafor?<",
-		"Dr":     "Did you mean Dr Anna Berg; Dr Helen Okafor?<",
-		"Smith":  "There is no account",
+		"okaf":  "you mean: Dr Helen Okafor (helen).<",
+		"Dr":    "you mean: Dr Anna Berg (anna); Dr Helen Okafor (helen).<",
+		"Smith": "There is no account",
 	} {
-		w := b.post("/drafts/hand", url.Values{"draft": {"d1"}, "colleague": {typed}})
+		w := b.post("/drafts/hand", url.Values{"draft": {"d1"}, "who": {typed}})
 		if w.Code != http.StatusNotFound || !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%s: %d %s", typed, w.Code, w.Body)
 		}

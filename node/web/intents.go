@@ -73,10 +73,10 @@ func (r *request) holderChoices(holders []string, tasks []fax.Task) (choices []h
 		var askers []string
 		for _, t := range tasks {
 			if t.Holder == holder {
-				askers = append(askers, t.Askers...)
+				askers = append(askers, t.Askers[slices.IndexFunc(t.Askers, r.isUser)+1:]...) // earlier questions stay
 			}
 		}
-		askers = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(askers))), r.isUser)
+		askers = slices.Compact(slices.Sorted(slices.Values(askers)))
 		if len(askers) > 0 {
 			c.Ends = r.T("The question of %s ends.", r.partyNames(askers))
 		}
@@ -152,7 +152,7 @@ func (r *request) checkNoUnsentReply(id string) error {
 
 func (r *request) askAboutUnsentReply() error {
 	r.PostForm.Set("duplicate", "1")
-	text := r.T("Your reply has not been faxed, and stays in your drafts. To pass it on with the fax, choose Send to.")
+	text := r.T("Your reply has not been faxed, and stays in your drafts. To pass it on, choose Send to and a colleague.")
 	return r.confirmation(r.T("Return it without your reply?"), confirmPage{Duplicate: text, Proceed: r.T("Return#selection")})
 }
 

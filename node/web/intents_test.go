@@ -24,6 +24,12 @@ func (c *testCluster) holders(id string) (names []string) {
 	return names
 }
 
+// saveReply saves a draft of the clerk on a received fax.
+func (c *testCluster) saveReply(id, original string) {
+	clerk := must(c.login(fax.Login{Account: "clerk", Password: testPassword}))(c.t)
+	c.setUp(clerk.SaveDraft(c.t.Context(), fax.Draft{ID: id, Fields: []fax.DraftField{{Name: "original", Value: original}}}))
+}
+
 func TestOfferSaysWhereTheFaxGoes(t *testing.T) {
 	c, b := newWard(t)
 	offer := func(words string) []string {
@@ -98,13 +104,18 @@ func TestTypedNameMeansOnlyOneColleague(t *testing.T) {
 		{"Omar+Khan", "okhan"},
 		{"Dr.+Omar", "okhan"},
 		{"Oma", ""},
-		{"lee", "lee"},
+		{"Lee", "lee"},
 	} {
-		for _, path := range []string{"/fax/one/forward", "/triage"} {
+		for _, path := range []string{"/fax/one/forward", "/triage", "/drafts/hand"} {
 			c, b := newWard(t)
 			c.AddPerson("okhan", testPassword, fax.Individual)
 			c.setUp(c.admin.SetFullName(t.Context(), "okhan", "Omar Khan"))
-			b.post(path, fields("do=assign&fax=one&enter=1&who="+step.typed))
+			form := fields("do=assign&fax=one&enter=1&who=" + step.typed)
+			if path == "/drafts/hand" {
+				c.saveReply("d1", "one")
+				form.Set("draft", "d1")
+			}
+			b.post(path, form)
 			if got := c.holders("one"); got[0] != step.want {
 				t.Errorf("%q at %s has gone to %q, want %q", step.typed, path, got, step.want)
 			}
@@ -115,8 +126,7 @@ func TestTypedNameMeansOnlyOneColleague(t *testing.T) {
 func TestReturnAsksAboutUnsentReply(t *testing.T) {
 	c, b := newWard(t)
 	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionAsk, Accounts: []string{"clerk"}})
-	clerk := must(c.login(fax.Login{Account: "clerk", Password: testPassword}))(t)
-	c.setUp(clerk.SaveDraft(t.Context(), fax.Draft{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: "one"}}}))
+	c.saveReply("d1", "one")
 	w := b.post("/fax/one/comment", fields("do=done"))
 	equal(t, c.holders("one"), []string{"clerk"})
 	b.submit("/fax/one/comment", formIn(w, "question").Encode())

@@ -85,7 +85,15 @@ func (r *request) askOutdated() error {
 	changes, present := r.changesSince(r.seenVersions())
 	r.PostForm.Set(seenField, present.String())
 	r.PostForm.Del("duplicate") // that consent was for the earlier state
-	return r.confirmation(r.T("A colleague has acted in the meantime"), confirmPage{Changes: changes, Proceed: r.T("Continue anyway")})
+	page := confirmPage{Changes: changes, Proceed: r.T("Continue anyway")}
+	if r.field("do") == string(fax.ActionAnswer) {
+		work, _ := r.visit.Work(r.Context(), fax.List(r.field("list")), r.PathValue("id"), "") // the action reports the error
+		if work.Asked && !work.Can(fax.ActionDone) {
+			page.Duplicate = r.T("You no longer have this fax. A late answer brings it into their inbox again.")
+			page.Proceed = r.T("Return to %s", r.partyNames(work.ReturnsTo))
+		}
+	}
+	return r.confirmation(r.T("A colleague has acted in the meantime"), page)
 }
 
 // subjectOf returns the heading of a fax, or "" if the user cannot see it.

@@ -46,7 +46,7 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 		if task.Destination != "" {
 			continue
 		}
-		v.HandedOver = v.HandedOver || task.Mine && task.HandedOver && !work.Asked
+		v.HandedOver = v.HandedOver || task.Mine && (task.HandedOver || work.Asked)
 		v.Question = v.Question || task.Mine && work.Asked && len(task.Askers) > 0
 		back := task.Turn.Reason == fax.TurnAnswered || task.Turn.Reason == fax.TurnReturned
 		if task.Mine && back && work.ReplyTo != "" && task.Turn.By == work.ReplyTo {
@@ -56,6 +56,7 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 			v.Holders = append(v.Holders, r.describeHolder(task))
 		}
 	}
+	v.HandedOver = v.HandedOver && !v.Question
 	rows := r.timelineRows(work.Timeline)
 	fold := max(len(rows)-latestEntries, 0)
 	for i, row := range slices.Backward(rows) { // the newest comment stays in sight, as do all new entries
@@ -66,6 +67,9 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 	v.Older, v.Latest = rows[:fold], rows[fold:]
 	return v, nil
 }
+
+// EnterReturns reports whether Enter in the comment field returns the fax.
+func (v workView) EnterReturns() bool { return v.Asked && !v.HandedOver }
 
 func (row timelineRow) hasText() bool { return row.Text != "" }
 

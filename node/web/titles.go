@@ -7,6 +7,20 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+// LabelList returns the labels of a received fax as the title form shows them. It omits filed values, which only
+// another filing changes. Part of one would become an ordinary label, which more people see.
+func (p *viewerPage) LabelList() string {
+	labels := slices.Clone(p.received.Labels)
+	for _, e := range p.Work.Timeline {
+		for _, f := range e.Filings {
+			for _, v := range slices.Concat(f.Fields, f.SurplusFields) {
+				labels = slices.DeleteFunc(labels, func(label string) bool { return strings.HasPrefix(label, v.Name+"=") })
+			}
+		}
+	}
+	return strings.Join(labels, ", ")
+}
+
 // setTitle saves the title and the labels of fax id, each only if the user has edited it.
 func (r *request) setTitle(id string) error {
 	labels := splitLabels(r.PostFormValue("labels"))
@@ -26,7 +40,7 @@ func (r *request) setTitle(id string) error {
 	}
 	if f != nil && r.PostForm.Has("was-labels") {
 		labels = rejoinLabels(labels, f.Labels)
-		for _, label := range f.Labels { // keep those that a colleague has added since the form was loaded
+		for _, label := range f.Labels { // keep filed values, and what a colleague has added since the form was loaded
 			if !strings.Contains(", "+r.PostFormValue("was-labels")+", ", ", "+label+", ") && !fax.Names(labels, label) {
 				labels = append(labels, label)
 			}
@@ -42,8 +56,7 @@ func splitLabels(text string) (labels []string) {
 	return slices.DeleteFunc(labels, func(label string) bool { return label == "" })
 }
 
-// rejoinLabels restores those of the stored labels that splitLabels has cut at their commas. The second half of a filed
-// value such as "Name=Berg, Eva" would otherwise become an ordinary label, which more people see.
+// rejoinLabels restores those of the stored labels that splitLabels has cut at their commas.
 func rejoinLabels(typed, stored []string) []string {
 	for _, label := range stored {
 		pieces := splitLabels(label)

@@ -67,6 +67,11 @@ func TestBrowserAsksAndHandsOver(t *testing.T) {
 		t.Fatalf("the department has %s open faxes, want the other 2", got)
 	}
 
+	clerk.open("/fax/" + faxes[0].ID)
+	clerk.keys("l")
+	clerk.write("#labels", "recall\r") // the form has no filed value
+	w.await("[recall Patient=2046963]", func() string { return fmt.Sprint(w.list(fax.TrayDone)[0].Labels) })
+
 	// The doctor who was asked about the others falls ill.
 	for _, f := range faxes[1:] {
 		must(w.clerk.MoveTask(ctx, fax.TaskRequest{Fax: f.ID, Action: fax.ActionAsk, Accounts: []string{"lee"}}))(t)

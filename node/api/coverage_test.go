@@ -93,7 +93,8 @@ func TestEveryCommandHasAnOperation(t *testing.T) {
 // onlyInBrowser lists, by reason, the methods for a clerk's work that only the web client calls.
 var onlyInBrowser = map[string]string{
 	"it fills or labels a control, and the action itself reports a refusal": `AssigneeName Assignees BatchComments CanCorrectCover
-		FindOwnNumbers Forecast InternalRecipient LeaveOf MayWithdraw OfferedIn PassesFrom ResolveNumber SendsFor TaskFilters EmptiedByLeave`,
+		ColleaguesNamed EmptiedByLeave FindOwnNumbers Forecast InternalRecipient LeaveOf MayWithdraw OfferedIn PassesFrom
+		ResolveNumber SendsFor TaskFilters`,
 	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder PreviewLine PreviewSnippet`,
 	"it concerns the pages that a browser shows":       `Downloaded Listed OpenText SealText Peek PrintedInBrowser Viewed`,
 	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax Unsend`,

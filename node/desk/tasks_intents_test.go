@@ -134,6 +134,7 @@ func TestIntentStories(t *testing.T) {
 		{"clerk hand-over doctor, cli doctor comment, cli doctor done", ""},
 		{"clerk hand-over doctor, cli clerk recall", unclaimed},
 		{"clerk finish, clerk hand-over other, cli other release", unclaimed},
+		{"cli clerk hand expert, cli expert hand clerk, clerk answer", "other expert (clerk)"},
 		// The upgrade
 		{"old-peer, clerk ask doctor !unavailable, clerk hand-over doctor !unavailable, clerk send doctor, doctor answer", unclaimed},
 		{"old-peer, clerk send doctor, new-peer, doctor finish !conflict, doctor answer", unclaimed},

@@ -265,8 +265,9 @@ func (r *request) colleagues() error {
 // offerColleagues returns the offers of the colleagues for a draft whom typed may mean. The result is never nil.
 func (r *request) offerColleagues(original, typed string) ([]forwardOffer, error) {
 	names, err := r.findColleagues(original, typed)
-	if name := r.visit.PersonName(r.Context(), typed); name != "" && !fax.Names(slices.Collect(maps.Keys(names)), typed) {
-		names[typed] = name // any account can get a draft
+	named, _ := r.visit.ColleaguesNamed(r.Context(), typed) // findColleagues reports the error
+	for _, c := range named {
+		names[c.Account] = cmp.Or(c.FullName, c.Account)
 	}
 	offers, fits := []forwardOffer{}, search.NameMatcher(typed)
 	for _, account := range slices.Sorted(maps.Keys(names)) {

@@ -111,6 +111,22 @@ func TestForwardHandsOverThePreparedReply(t *testing.T) {
 	equal(t, len(f.Assigned), 0)
 }
 
+func TestDraftFindsNamesakesInOtherDepartments(t *testing.T) {
+	c := newCluster(t)
+	for account, name := range map[string]string{"khan": "Dr Sara Khan", "omar": "Omar Khan", "helen": "Helen Okafor"} {
+		c.AddPerson(account, testPassword, fax.Individual)
+		c.setUp(c.admin.SetFullName(t.Context(), account, name))
+	}
+	b := c.browser(fax.Individual)
+	b.postMultipart("/draft", fields("draft=d1&to=0301234567"))
+	hand := func(who string) string { return b.post("/drafts/hand", fields("draft=d1&who="+who)).Body.String() }
+
+	equal(t, strings.Contains(hand("khan"), "Dr Sara Khan (khan); Omar Khan (omar)"), true)
+	equal(t, strings.Contains(hand("Oka"), "Okafor"), false)
+	hand("Dr.+Okafor")
+	equal(t, strings.Contains(b.get("/drafts").Body.String(), "With Helen Okafor"), true)
+}
+
 func TestCorrectedReplyReplacesTheFirst(t *testing.T) {
 	c := newCluster(t)
 	b := c.browser(fax.Individual | fax.MayAssign | fax.MaySeeReceived)

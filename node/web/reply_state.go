@@ -76,6 +76,9 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 			n.Text = r.T("You are preparing a reply")
 		case reply.From != "":
 			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("With %s", reply.By)
+			if reply.Claimable { // the task is with the user
+				n.Text = r.T("%s has not sent the reply", reply.By)
+			}
 			if reply.From == user {
 				n.Address = "/drafts" // has the button Take back
 			} else if reply.Claimable {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
@@ -174,12 +175,30 @@ func (s Sending) Colleagues(context.Context) (colleagues []fax.Colleague, err er
 	slices.Sort(names)
 	names = slices.Compact(names)
 	for _, name := range names[:min(len(names), maxColleagues)] {
-		if other, _, err := s.Ledger.Account(name); err == nil && other.Name != a.Name && !other.Program && canSend(other) {
+		if other, _, err := s.Ledger.Account(name); err == nil && takesDrafts(other, a) {
 			colleagues = append(colleagues, fax.Colleague{Account: other.Name, FullName: other.PersonName()})
 		}
 	}
 	return colleagues, err
 }
+
+// ColleaguesNamed suggests accounts of any department for HandDraft: those whose names have all words of text.
+func (s Sending) ColleaguesNamed(_ context.Context, text string) (colleagues []fax.Colleague, err error) {
+	a, err := s.Who(fax.MaySend)
+	if err != nil || a.Visitor || len(search.NameWords(text)) == 0 {
+		return nil, err
+	}
+	accounts, err := s.Ledger.Accounts()
+	fits := search.WholeNameMatcher(text)
+	for _, other := range accounts {
+		if len(colleagues) < maxColleagues && takesDrafts(other, a) && fits(other.Name+" "+other.PersonName()) {
+			colleagues = append(colleagues, fax.Colleague{Account: other.Name, FullName: other.PersonName()})
+		}
+	}
+	return colleagues, err
+}
+
+func takesDrafts(a, giver fax.Account) bool { return a.Name != giver.Name && !a.Program && canSend(a) }
 
 // Replies returns the marked copies of the received fax id, drafts included, newest first. As in
 // its history, everybody who sees the fax learns who made them, but not their content or number.

@@ -45,6 +45,9 @@ func (Unsupported) InternalRecipient(ctx, string, string) (fax.Colleague, error)
 }
 func (Unsupported) CanCorrectCover(ctx, string) (bool, error) { return *new(bool), errMissing }
 func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)   { return *new([]fax.Colleague), errMissing }
+func (Unsupported) ColleaguesNamed(ctx, string) ([]fax.Colleague, error) {
+	return *new([]fax.Colleague), errMissing
+}
 func (Unsupported) FindOwnNumbers(ctx, string, int) ([]fax.Recipient, error) {
 	return *new([]fax.Recipient), errMissing
 }
@@ -59,13 +62,13 @@ func (Unsupported) PreviewMarks(ctx, fax.Order) (fax.Preview, error) {
 func (Unsupported) Signature(ctx) ([]byte, error)           { return *new([]byte), errMissing }
 func (Unsupported) SetSignature(ctx, string) error          { return errMissing }
 func (Unsupported) PrinterSecret(ctx, bool) (string, error) { return *new(string), errMissing }
+func (Unsupported) SealText(string) (string, error)         { return *new(string), errMissing }
+func (Unsupported) OpenText(string) (string, error)         { return *new(string), errMissing }
 func (Unsupported) InboxVersion(ctx) (uint64, error)        { return *new(uint64), errMissing }
 func (Unsupported) Work(ctx, fax.List, string, string) (fax.Work, error) {
 	return *new(fax.Work), errMissing
 }
-func (Unsupported) SealText(string) (string, error) { return "", errMissing }
-func (Unsupported) OpenText(string) (string, error) { return "", errMissing }
-func (Unsupported) Act(ctx, fax.TaskRequest) error  { return errMissing }
+func (Unsupported) Act(ctx, fax.TaskRequest) error { return errMissing }
 func (Unsupported) File(ctx, fax.FilingRequest) ([]fax.Filing, error) {
 	return *new([]fax.Filing), errMissing
 }

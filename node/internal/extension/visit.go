@@ -54,6 +54,7 @@ type Visit interface {
 	InternalRecipient(ctx context.Context, id, name string) (fax.Colleague, error)
 	CanCorrectCover(ctx context.Context, id string) (bool, error)
 	Colleagues(ctx context.Context) ([]fax.Colleague, error)
+	ColleaguesNamed(ctx context.Context, text string) ([]fax.Colleague, error)
 	FindOwnNumbers(ctx context.Context, text string, limit int) ([]fax.Recipient, error)
 	Replies(ctx context.Context, id string) ([]fax.Reply, error)
 	Answers(ctx context.Context, id string) ([]fax.Answer, error)

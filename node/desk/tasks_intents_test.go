@@ -155,6 +155,20 @@ func TestIntentStories(t *testing.T) {
 	}
 }
 
+// The comment wakes the task that waits for the destination, but that is not what the answer returns.
+func TestLateAnswerMovesNoTask(t *testing.T) {
+	const story = "new-peer, cli reader hand doctor, tech done, doctor ask tech, tech answer, tech file records anyway, tech answer+"
+	steps := strings.Split(story, ", ")
+	s := playChecked(t, "shared", func(s *checkedStory) {
+		for _, step := range steps {
+			s.try(step)
+		}
+	})
+	if s.fault != "" || len(s.steps) != len(steps) {
+		t.Errorf("after %q: %s", s.steps, s.fault)
+	}
+}
+
 func TestForecast(t *testing.T) {
 	ward := []string{"@ward"}
 	for _, c := range []struct {

@@ -99,6 +99,10 @@ func (x receivedAction) moveTo(colleagues, from, losers []owner) {
 	}
 	v, links := x.v, make([][]taskLink, len(colleagues))
 	for i, to := range colleagues { // first, because a move may drop earlier links
+		if x.Intent != "" { // a former asker who gets a task has given up the fax, and with it the question
+			above := v.linksAbove(from...)
+			v.links = filter(v.links, func(l taskLink) bool { return !l.from.is(to) || !slices.Contains(above, l) })
+		}
 		links[i] = v.linksFor(from, to, x.Intent)
 	}
 	if x.Intent == fax.ActionAsk && containsOwner(from, v.self) && v.has(v.self) && !v.keeps(v.self) { // the answer would skip the trash

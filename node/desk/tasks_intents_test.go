@@ -135,6 +135,8 @@ func TestIntentStories(t *testing.T) {
 		{"clerk hand-over doctor, cli clerk recall", unclaimed},
 		{"clerk finish, clerk hand-over other, cli other release", unclaimed},
 		{"cli clerk hand expert, cli expert hand clerk, clerk answer", "other expert (clerk)"},
+		{"open private, clerk done, cli clerk hand other, reader take anyway, reader ask clerk, cli reader release, " +
+			"clerk away doctor, doctor ask reader, reader answer", "clerk doctor"},
 		// The upgrade
 		{"old-peer, clerk ask doctor !unavailable, clerk hand-over doctor !unavailable, clerk send doctor, doctor answer", unclaimed},
 		{"old-peer, clerk send doctor, new-peer, doctor finish !conflict, doctor answer", unclaimed},

@@ -24,6 +24,10 @@ var (
 	commandVerbs = strings.Fields("hand hand hand comment take take done done done release release recall reopen junk trash restore")
 	staffVerbs   = strings.Fields("away back back blocked unblocked unblocked leaves joins")
 
+	// upgradeVerbs are drawn while the rules of the previous release apply. Those can lose a task by commands,
+	// absences and Give back, and an answer ends a task that was taken.
+	upgradeVerbs = slices.DeleteFunc(slices.Clone(taskVerbs), func(verb string) bool { return verb == "take" || verb == "release" })
+
 	// endingVerbs are meant to end work, or to take back the action that began it.
 	endingVerbs = strings.Fields("done done+ finish finish+ junk trash undo recall confirms")
 )
@@ -45,8 +49,8 @@ func TestNoMoveLosesATask(t *testing.T) {
 			random := rand.New(rand.NewPCG(first+n, 8))
 			open := pick(random, "batch", "batch", "shared", "private")
 			s := playChecked(t, open, func(s *checkedStory) {
-				for range 8 * ((first + n) % 2) { // the previous release loses tasks by commands and absences
-					s.try(s.drawFrom(random, taskVerbs))
+				for range 8 * ((first + n) % 2) {
+					s.try(s.drawFrom(random, upgradeVerbs))
 				}
 				s.try("new-peer")
 				for range 120 {
@@ -179,7 +183,7 @@ func (s *checkedStory) brokenPromise(who, verb string, shown fax.Work) string {
 	switch {
 	case verb == "answer" && shown.Asked && !slices.Equal(slices.Sorted(slices.Values(last.To)), shown.ReturnsTo):
 		return fmt.Sprintf("Return to %v went to %v", shown.ReturnsTo, last.To)
-	case verb == "finish" && len(last.To) > 0:
+	case verb == "finish" && len(last.To) > 0 && !shown.Can(fax.ActionCancelFiling): // a comment wakes a question that is being filed
 		return fmt.Sprintf("Done went to %v", last.To)
 	case verb == "ask" && last.Action == fax.ActionAsk:
 		for _, t := range all.Tasks {

@@ -44,7 +44,8 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	}
 	q := disclosure.Query{Faxes: splitList(strings.Join(strings.Fields(r.term("fax")), ",")), Number: r.term("number"), Account: r.term("who"), From: r.dayStart("first", 0), Until: r.dayStart("last", 1)}
 	unmatched := false
-	if words := strings.TrimSpace(r.openQuery(r.URL).Get("search")); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
+	words := strings.TrimSpace(r.openQuery(r.URL).Get("search"))
+	if words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
 		exact, near, err := r.faxesWith(words)
 		if err != nil {
 			return nil, nil, err

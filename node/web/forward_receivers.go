@@ -103,7 +103,12 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 		names[i] = shown
 	}
 	to, shown := assigneesNamed(text), strings.Join(names, ", ")
-	offer := forwardOffer{suggestion: suggestion{Value: text, Name: shown}, Token: to.token(), Action: r.T("Send to %s#action", shown), receiver: to}
+	offer := forwardOffer{
+		suggestion: suggestion{Value: text, Name: shown},
+		Token:      to.token(),
+		Action:     r.T("Send to %s#action", shown),
+		receiver:   to,
+	}
 	if shown != text {
 		offer.Label = shown
 	}

@@ -89,8 +89,9 @@ func (r *request) askOutdated() error {
 	if r.field("do") == string(fax.ActionAnswer) {
 		work, _ := r.visit.Work(r.Context(), fax.List(r.field("list")), r.PathValue("id"), "") // the action reports the error
 		if work.Asked && !work.Can(fax.ActionDone) {
-			page.Duplicate = r.T("You no longer have this fax. A late answer brings it into their inbox again.")
-			page.Proceed = r.T("Return to %s", r.partyNames(work.ReturnsTo))
+			askers := r.partyNames(work.ReturnsTo)
+			page.Duplicate = r.T("You no longer have this fax. A late answer brings it into the inbox of %s again.", askers)
+			page.Proceed = r.T("Return to %s", askers)
 		}
 	}
 	return r.confirmation(r.T("A colleague has acted in the meantime"), page)

@@ -10,8 +10,8 @@ import (
 )
 
 // Assignees returns up to limit names that text may mean and to which the caller may assign a
-// received fax; see search.NameMatcher.
-// The names of departments come first and start with @. An account also matches by its full name.
+// received fax; see search.NameMatcher. The names of departments come first and start with @.
+// An account also matches by its full name.
 func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (names []string, err error) {
 	if _, err := d.ReceivedFax(ctx, id); err != nil {
 		return nil, err

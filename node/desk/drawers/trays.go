@@ -214,7 +214,8 @@ func (m mover) trash(list fax.List) (c ledger.MoveFaxes, err error) {
 }
 
 func errNoSupervisor(department string) error {
-	return fax.Errorf(fax.NotAllowed, "ask a supervisor of %s to delete or restore its faxes; others need the right %s", department, fax.MayDelete)
+	return fax.Errorf(fax.NotAllowed,
+		"ask a supervisor of %s to delete or restore its faxes; others need the right %s", department, fax.MayDelete)
 }
 
 // discarded reports whether the fax is in everybody's trash, and the account may handle that trash

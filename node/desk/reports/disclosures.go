@@ -26,7 +26,8 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	}
 	var filed []string
 	if q.Words != "" && a.Rights.Has(fax.MaySeeAll) { // a search misses the values of a filing that was corrected
-		if filed, err = r.Ledger.FiledUnder(naming.Composed(q.Words)); err != nil {
+		filed, err = r.Ledger.FiledUnder(naming.Composed(q.Words))
+		if err != nil {
 			return report, err
 		}
 		isFiled := func(id string) bool { return slices.Contains(filed, id) }
@@ -36,7 +37,8 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	q.Account = naming.Composed(q.Account)
 	mail, _ := r.Ledger.MailAccount(q.Account) // a deleted account has entries, but no address
 	trace := disclosure.NewTrace(q, mail.Address)
-	if trace.Webhooks, err = r.Ledger.WebhooksOfProgram(q.Account); err != nil {
+	trace.Webhooks, err = r.Ledger.WebhooksOfProgram(q.Account)
+	if err != nil {
 		return report, err
 	}
 	if err := trace.AddBatches(func(s disclosure.Sources) error { return r.Record.Scan(ctx, s) }); err != nil {

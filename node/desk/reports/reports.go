@@ -107,7 +107,8 @@ func (r Reports) received(s *tally, startTime fax.Millis, cursor *fax.Place) (n 
 	faxes, err := r.Ledger.ReceivedAll(ledger.Page{After: *cursor, Since: startTime, Limit: Most.AtOnce})
 	for i := range faxes {
 		if s.hidesValues && len(faxes[i].Labels) > 0 {
-			if faxes[i].Labels, err = r.Ledger.LabelsWithoutFields(faxes[i].ID); err != nil {
+			faxes[i].Labels, err = r.Ledger.LabelsWithoutFields(faxes[i].ID)
+			if err != nil {
 				return 0, err
 			}
 		}

@@ -42,7 +42,8 @@ func (v Sight) Hears(events []fax.Event) (visible []fax.Event, err error) {
 			}
 		}
 		if may && e.Kind == fax.EventComment {
-			if e, err = v.ledger.CurrentEvent(e); err != nil {
+			e, err = v.ledger.CurrentEvent(e)
+			if err != nil {
 				return nil, err
 			}
 		}

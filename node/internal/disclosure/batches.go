@@ -66,7 +66,8 @@ func (t *Trace) AddBatches(scan func(Sources) error) error {
 	for _, id := range selected {
 		var pages []int
 		for from, n := all[id], 0; from.id != "" && n < len(all); from, n = all[from.id], n+1 { // a reused ID may form a cycle
-			if pages = from.numbersOf(pages); pages == nil {
+			pages = from.numbersOf(pages)
+			if pages == nil {
 				whole = append(whole, from.id)
 			}
 			t.origins[from.id] = ""

@@ -41,6 +41,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	click(".some-pages summary")
 	b.write("#forward-to", "nurse\r\r")
 	b.awaitText("Tick the pages to send") // instead of forwarding them all
+	b.awaitText("Hand over to nurse")     // the second button moves the others
 	click(".some-pages [value='1']")
 	click("#forward [formmethod=dialog]")
 	w.awaitScript(b, ticked, "") // or the next Forward would leave out pages

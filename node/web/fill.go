@@ -23,6 +23,8 @@ type markForm struct {
 	Handover forwardForm
 	Merged   badge
 	Position string // of a handed form, as in "3 of 10"
+
+	FollowsTask bool // a colleague has handed the draft over with the task of its original
 }
 
 // fillIn shows a fax with the marking tools. It continues the draft that the URL names, or else the
@@ -63,7 +65,7 @@ func (p drawerPage) Marking() bool { return p.Fax != nil && p.Fax.Marking != nil
 // countHanded sets the position of a handed form. Finished forms no longer exist, so the URL counts them.
 func (r *request) countHanded(form *markForm) {
 	all, _ := r.visit.HandedDrafts(r.Context()) // the position is optional
-	all = slices.DeleteFunc(all, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverReceived) })
+	all = slices.DeleteFunc(all, func(d fax.Draft) bool { return !r.awaitsUser(d) })
 	done, _ := strconv.Atoi(r.FormValue("done"))
 	form.Position = r.T("Form %d of %d", done+1, done+max(len(all), 1))
 	form.Draft.Next += "?done=" + strconv.Itoa(done+1)
@@ -86,6 +88,7 @@ func (r *request) markForm(f *faxView) (*markForm, error) {
 	d := &form.Draft
 	if form.Stored = saved.ID != ""; form.Stored {
 		d.load(saved)
+		form.FollowsTask = d.Handed && saved.Handover.Shared
 	} else {
 		d.ID, d.Original = r.cfg.NewID(), f.ID
 		if profile, _ := r.visit.Profile(r.Context()); newDraft(profile).Cover { // the desk still applies a locked cover page

@@ -130,6 +130,9 @@ type forwardForm struct {
 // Forward returns the dialog for the fax.
 func (p *viewerPage) Forward() forwardForm { return forwardForm{Fax: p} }
 
+// LeavesReply reports whether a question without the dialog would leave the user's draft of a reply behind.
+func (p viewerPage) LeavesReply() bool { return p.Marking != nil || p.OwnReply() != "" }
+
 // OwnReply returns the ID of the user's draft of a reply to the fax, or "".
 func (p viewerPage) OwnReply() (id string) {
 	for _, n := range p.Replies {

@@ -113,9 +113,13 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 		offer.Label = shown
 	}
 	offer.Away = r.away(to.accounts...)
-	if len(to.accounts) > 0 {
+	switch {
+	case len(to.accounts) > 0:
 		r.labelIntents(&offer, id)
-	} else if r.mustPassOn(id, to) {
+	case !r.mustPassOn(id, to):
+	case r.FormValue("selected") != "": // the dialog of a selection
+		offer.Action, offer.Away = r.T("Send"), r.ErrorText(errPassOnSingly)
+	default:
 		offer.Action = r.T("Pass on to %s and give up access", shown)
 	}
 	return []forwardOffer{offer}, nil

@@ -106,14 +106,26 @@ func (r *request) claimReply() error {
 	return err
 }
 
-// nextHanded redirects to the oldest draft that the user was handed, or to the inbox.
+// awaitsUser reports whether a colleague has handed d to the user, who has not returned or lost its original since.
+func (r *request) awaitsUser(d fax.Draft) bool {
+	if !d.Handover.Is(fax.HandoverReceived) {
+		return false
+	}
+	if !d.Handover.Shared {
+		return true
+	}
+	work, _ := r.visit.Work(r.Context(), "", d.Original, "") // the user may no longer see the fax
+	return work.Can(fax.ActionDone)
+}
+
+// nextHanded redirects to the oldest draft that awaits the user, or to the inbox.
 func (r *request) nextHanded() error {
 	all, err := r.visit.HandedDrafts(r.Context())
 	if err != nil {
 		return err
 	}
 	next := "/" + toDoPath
-	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverReceived) }); i >= 0 {
+	if i := slices.IndexFunc(all, r.awaitsUser); i >= 0 {
 		next = draftAddress(all[i]) + "&done=" + url.QueryEscape(r.FormValue("done"))
 	}
 	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)

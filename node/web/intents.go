@@ -144,7 +144,7 @@ var errUnsentReply = errors.New("the user has an unsent reply")
 func (r *request) checkNoUnsentReply(id string) error {
 	replies, _ := r.visit.Replies(r.Context(), id) // the action reports the error
 	unsent := func(n replyNote) bool { return n.draft != "" && !n.handed }
-	if !r.PostForm.Has("duplicate") && slices.ContainsFunc(r.replyNotes(id, replies), unsent) {
+	if !r.PostForm.Has("duplicate") && slices.ContainsFunc(r.replyNotes(id, replies, nil), unsent) {
 		return errUnsentReply
 	}
 	return nil

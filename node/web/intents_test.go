@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -131,4 +132,34 @@ func TestReturnAsksAboutUnsentReply(t *testing.T) {
 	equal(t, c.holders("one"), []string{"clerk"})
 	b.submit("/fax/one/comment", formIn(w, "question").Encode())
 	equal(t, c.holders("one"), []string{""})
+}
+
+func TestReturnedFormLeavesTheSigningRun(t *testing.T) {
+	c, b := newWard(t)
+	clerk := must(c.login(fax.Login{Account: "clerk", Password: testPassword}))(t)
+	shows := func(address, text string) bool { return strings.Contains(b.get(address).Body.String(), text) }
+	c.PutReceived(fax.ReceivedFax{ID: "form", At: fax.At(time.Now()), Fax: fax.Document{Pages: 1}}, []byte("page"))
+	c.setUp(c.admin.SaveDraft(t.Context(), fax.Draft{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: "form"}}}))
+	c.setUp(c.admin.HandOverWith(t.Context(), "d1", "clerk", fax.TaskRequest{Action: fax.ActionAsk}))
+	form := fillURL("form", "d1")
+	equal(t, b.get("/drafts/next").Header().Get("Location"), form+"&done=")
+	equal(t, shows(form, "Read the comments"), false)
+
+	c.setUp(clerk.Act(t.Context(), fax.TaskRequest{Fax: "form", Action: fax.ActionAnswer, Text: "Wrong dose"}))
+	equal(t, b.get("/drafts/next").Header().Get("Location"), "/todo")
+	equal(t, shows(form, "Read the comments"), true)
+}
+
+func TestCorrectedFormIsNotLeftBehind(t *testing.T) {
+	c, b := newWard(t)
+	khan := must(c.login(fax.Login{Account: "khan", Password: testPassword}))(t)
+	shows := func(text string) bool { return strings.Contains(b.get("/fax/one").Body.String(), text) }
+	c.saveReply("d1", "one")
+	b.post("/fax/one/forward", fields("who=khan&draft=d1"))
+	equal(t, shows("The reply is waiting for khan"), true)
+
+	c.setUp(khan.Act(t.Context(), fax.TaskRequest{Fax: "one", Action: fax.ActionAnswer, Text: "Wrong dose"}))
+	equal(t, []bool{shows("khan has not sent the reply"), shows("Ask khan again")}, []bool{true, true})
+	b.post("/drafts/recall", fields("draft=d1&edit=1"))
+	equal(t, []bool{shows("Ask khan again"), shows(`name="draft" value="d1" checked`)}, []bool{false, true})
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"net/url"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -45,13 +46,13 @@ func (r *request) givenReply(p *viewerPage) string {
 	return ""
 }
 
-// replyNotes returns the notes for a received fax, newest first.
-func (r *request) replyNotes(id string, replies []fax.Reply) (notes []replyNote) {
+// replyNotes returns the notes for a received fax that has these tasks, newest first.
+func (r *request) replyNotes(id string, replies []fax.Reply, tasks []fax.Task) (notes []replyNote) {
 	for _, reply := range replies {
 		for _, a := range reply.Answers {
 			notes = append(notes, replyNote{Colour: "good", Sign: "in", Text: r.T("The reply was answered"), Time: r.ShortTime(a.Received.Time()), Address: "/fax/" + a.Fax})
 		}
-		n := r.describeReply(reply)
+		n := r.describeReply(reply, tasks)
 		if n.Time = r.ShortTime(reply.At.Time()); reply.ID != "" && reply.State == "" {
 			n.Address, n.draft = fillURL(id, reply.ID), reply.ID
 		} else if reply.ID != "" {
@@ -62,7 +63,7 @@ func (r *request) replyNotes(id string, replies []fax.Reply) (notes []replyNote)
 	return notes
 }
 
-func (r *request) describeReply(reply fax.Reply) (n replyNote) {
+func (r *request) describeReply(reply fax.Reply, tasks []fax.Task) (n replyNote) {
 	var result string
 	user := r.personName(r.session().Account)
 	own := reply.ID != "" && reply.By == user
@@ -75,9 +76,10 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 		case own:
 			n.Text = r.T("You are preparing a reply")
 		case reply.From != "":
-			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("With %s", reply.By)
-			if reply.Claimable { // the task is with the user
-				n.Text = r.T("%s has not sent the reply", reply.By)
+			n.Text = r.T("%s has not sent the reply", reply.By)
+			holds := func(t fax.Task) bool { return t.Holder != "" && r.personName(cmp.Or(t.Deputy, t.Holder)) == reply.By }
+			if slices.ContainsFunc(tasks, holds) {
+				n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("With %s", reply.By)
 			}
 			if reply.From == user {
 				n.Address = "/drafts" // has the button Take back
@@ -111,7 +113,7 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 // rowReply returns the one note that the row of a fax has room for: that of its latest reply, or else its
 // link to an answer.
 func (r *request) rowReply(id string, d *fax.ItemDetails) badge {
-	if notes := r.replyNotes(id, d.Replies); len(notes) > 0 {
+	if notes := r.replyNotes(id, d.Replies, d.Tasks); len(notes) > 0 {
 		n := notes[0]
 		return badge{Colour: n.Colour, Sign: n.Sign, Text: cmp.Or(n.status, n.Text)}
 	}

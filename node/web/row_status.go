@@ -80,6 +80,11 @@ func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Que
 			task = t
 		}
 	}
+	for _, t := range d.Tasks { // a colleague's answer must not hide the question to the user
+		if t.Mine && t.Until == 0 && t.Turn.Reason == fax.TurnHanded && !task.Mine {
+			task = t
+		}
+	}
 	switch {
 	case f.Junk:
 		return badge{Sign: "block", Text: r.T("Filed as junk by the rule %s", strings.Join(f.Rules, ", "))}

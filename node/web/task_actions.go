@@ -18,6 +18,9 @@ var taskActions = []fax.Action{
 	fax.ActionCancelFiling, fax.ActionAnswer, fax.ActionAsk, actionAssign,
 }
 
+// errPassOnSingly refuses to pass on a selection, because that has no Undo.
+var errPassOnSingly = fax.Errorf(fax.NotAllowed, "to pass a fax on to another department, open it and choose Send to")
+
 // parallelActions limits the requests for selected faxes that share a commit.
 const parallelActions = 64
 
@@ -80,8 +83,8 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 	errs, slots := make([]error, len(ids)), make(chan struct{}, parallelActions)
 	var running sync.WaitGroup
 	for i, id := range ids {
-		if r.mustPassOn(id, receiver{departments: base.Departments}) { // which has no Undo
-			errs[i] = fax.Errorf(fax.NotAllowed, "to pass a fax on to another department, open it and forward it")
+		if r.mustPassOn(id, receiver{departments: base.Departments}) {
+			errs[i] = errPassOnSingly
 			continue
 		}
 		slots <- struct{}{}

@@ -82,7 +82,7 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	p.Answers = r.answerLinks(f.ID, answers)
 	if f.Received {
 		replies, _ := r.visit.Replies(r.Context(), f.ID) // likewise
-		p.Replies = r.replyNotes(f.ID, replies)
+		p.Replies = r.replyNotes(f.ID, replies, p.Work.Tasks)
 		p.GivenReply = r.givenReply(p)
 		p.MayClaim = slices.ContainsFunc(replies, func(reply fax.Reply) bool { return reply.Claimable })
 		if len(replies) > 0 && replies[0].State == fax.Undone && replies[0].ID != "" {

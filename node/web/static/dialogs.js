@@ -206,7 +206,7 @@ document.addEventListener("offered", ({ target: field, detail }) => {
 document.addEventListener("focusin", ({ target: field }) => {
   if (field.id !== "assign-to") return;
   const [id, second] = new FormData(field.form).getAll("fax"), several = one(".row:has(> :checked) [data-asked]") ? "asked" : "1";
-  field.dataset.find = `/fax/${id}/recipients?${new URLSearchParams({ list: field.form.list.value, ...second && { several } })}`;
+  field.dataset.find = `/fax/${id}/recipients?${new URLSearchParams({ list: field.form.list.value, selected: "1", ...second && { several } })}`;
 });
 
 document.addEventListener("reset", ({ target: form }) => { if (one(receiverField, form)) showChoices(form, []); });

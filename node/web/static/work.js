@@ -85,7 +85,7 @@ export function updatePane(pane, next) {
   else if (isRead(pane)) pane.dataset.seen = next.dataset.seen; // only the user has acted
   pane.dataset.shown = next.dataset.seen;
   for (const img of all("img.broken", pane)) img.setAttribute("src", img.getAttribute("src")); // its server may be back
-  const parts = marking ? [".summary"] : [".pane-title", ".actions", ".notes", ".details"];
+  const parts = marking ? [".summary", "#reply-task"] : [".pane-title", ".actions", ".notes", ".details"];
   if (!one("#comment").value || isRead(pane)) parts.push(".comment-buttons"); // an answer must not become a note
   if (one(".holder-choices", pane)?.textContent !== one(".holder-choices", next)?.textContent) parts.push(".holder-choices");
   for (const part of parts) swapPart(one(part, pane), one(part, next));

@@ -41,7 +41,7 @@ func TestBrowserDemo(t *testing.T) {
 	await("/all/faxes?search=Greta+24.03.1961", ".row", "2")
 	await("/todo", ".row .preview", "5")
 	b.open("/todo")
-	b.awaitValue(`!!document.querySelector(".row [title='Greta Mueller · Laboratory report']")`, "true", readyTimeout)
+	b.awaitValue(`document.querySelector("#rows").textContent.includes("Greta Mueller · Laboratory report")`, "true", readyTimeout)
 	followReferral(b)
 
 	b.open("/todo")

@@ -137,7 +137,7 @@ func (r *request) askAboutHolders(holders undecidedHolders) error {
 	return r.confirmation(r.T("A colleague already has it"), page)
 }
 
-// errUnsentReply is the error of a Return that would leave the user's filled-in copy behind.
+// errUnsentReply is the error of an action that would leave the user's filled-in copy behind.
 var errUnsentReply = errors.New("the user has an unsent reply")
 
 // checkNoUnsentReply fails with errUnsentReply if the user has begun a reply to a fax, and has not confirmed the action.
@@ -152,8 +152,8 @@ func (r *request) checkNoUnsentReply(id string) error {
 
 func (r *request) askAboutUnsentReply() error {
 	r.PostForm.Set("duplicate", "1")
-	text := r.T("Your reply has not been faxed, and stays in your drafts. To pass it on, choose Send to and a colleague.")
-	return r.confirmation(r.T("Return it without your reply?"), confirmPage{Duplicate: text, Proceed: r.T("Return#selection")})
+	text := r.T("Your reply has not been faxed, and stays in your drafts. To pass it on, open its fax and choose Send to.")
+	return r.confirmation(r.T("Go on without your reply?"), confirmPage{Duplicate: text, Proceed: r.T("Continue anyway")})
 }
 
 // partyNames lists accounts and @departments by the names that colleagues know.

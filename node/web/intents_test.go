@@ -162,4 +162,6 @@ func TestCorrectedFormIsNotLeftBehind(t *testing.T) {
 	equal(t, []bool{shows("khan has not sent the reply"), shows("Ask khan again")}, []bool{true, true})
 	b.post("/drafts/recall", fields("draft=d1&edit=1"))
 	equal(t, []bool{shows("Ask khan again"), shows(`name="draft" value="d1" checked`)}, []bool{false, true})
+	equal(t, b.post("/triage", fields("do=assign&who=khan&fax=one+two")).Code, http.StatusPreconditionRequired)
+	equal(t, append(c.holders("one"), c.holders("two")...), []string{"", ""})
 }

@@ -21,7 +21,8 @@ func (r *request) rowStatus(item fax.Item, d *fax.ItemDetails, q fax.Query, stat
 	if state.Text == "" && item.Received != nil {
 		state = r.receivedBadge(*item.Received, d, q)
 	}
-	pressing := state.Colour == "warn" || state.Colour == "bad" || state.Sign == "reply"
+	answer := state.Sign == "reply" && d.Comment != nil && strings.HasSuffix(state.Text, d.Comment.Text)
+	pressing := state.Colour == "warn" || state.Colour == "bad" || answer
 	if reply.Text != "" && !pressing || reply.Colour == "bad" {
 		state = reply
 	}
@@ -129,7 +130,7 @@ func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 	default:
 		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", from)}
 	}
-	if newest.By == t.Turn.By && (newest.At >= t.Turn.At || b.Sign == "reply") {
+	if newest.By == t.Turn.By && (newest.At == t.Turn.At || b.Sign == "reply") {
 		b.Text += ": " + newest.Text
 	}
 	return b

@@ -70,7 +70,7 @@ func (r *request) actOnEach(action fax.Action, ids []string) ([]fax.Triaged, err
 		if action == fax.ActionDone && r.isAsked(base.List, id) { // its button is Return
 			one.Action = fax.ActionAnswer
 		}
-		if one.Action == fax.ActionAnswer {
+		if one.Action == fax.ActionAnswer || len(one.Accounts) > 0 {
 			if err := r.checkNoUnsentReply(id); err != nil {
 				return nil, err
 			}

@@ -177,8 +177,21 @@ func TestBrowserHandsOver(t *testing.T) {
 		return fmt.Sprint(signed)
 	})
 	clerk.open("/all/faxes/" + forms[0].ID)
-	const notes = "With you and admin · Returned by Dr Berg|Returned by Dr Berg|Returned by Dr Berg: Please add the report"
+	const notes = "With you and admin · Faxed back by Dr Berg: sent|Faxed back by Dr Berg: sent|Returned by Dr Berg: Please add the report"
 	w.awaitScript(clerk, rowNotes, notes)
 	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: sent")
 	look(clerk, "faxed-back")
+
+	// A refusal leaves the form, and can be undone from the next page.
+	clerk.open("/fax/" + forms[2].ID + "?fill=1")
+	clerk.press(".hand-over", "#forward-to")
+	clerk.write("#forward-say", "With the report\r")
+	doctor.awaitText("With the report")
+	click(doctor, "#row-"+forms[2].ID+" a")
+	doctor.awaitText("Sending returns this fax")
+	w.awaitScript(doctor, "document.readyState", "complete")
+	doctor.keys("cWrong dose\r")
+	w.awaitScript(doctor, toDo, "/todo 0 0")
+	click(doctor, ".toast button")
+	doctor.awaitText("Sending returns this fax")
 }

@@ -1,6 +1,6 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
-import { asking, chosenReceiver } from "./dialogs.js";
+import { asking, chosenReceiver, leaveWithUndo } from "./dialogs.js";
 import { returnComment, storeComment } from "./kept-input.js";
 import { addOlder, chosen, close, idOf, listHidden, maxPageSize, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
@@ -228,6 +228,14 @@ document.addEventListener("sent", ({ detail }) => {
   if (actionBar()) advance(detail.left && (detail.assigned ? "assign" : "pass-on"), [detail.fax]);
 });
 
+// refuseForm returns the fax of a prepared form unsigned, and opens the next form.
+async function refuseForm(action, id) {
+  try {
+    const { text, undo } = await sendWithComment(action);
+    leaveWithUndo(one("input[name=next]").value, text, undo && "/triage", { do: undo, fax: id, "form-key": newFormKey() });
+  } catch (e) { sayFailure(e.message); }
+}
+
 // The fax stays open after these buttons, because a Done that follows from habit would hit the next one.
 document.addEventListener("submit", e => {
   const form = e.target;
@@ -235,9 +243,10 @@ document.addEventListener("submit", e => {
   e.preventDefault();
   const { name, value } = e.submitter?.matches("button") ? e.submitter : one("button", form), ids = [one("#pane").dataset.fax];
   if (name === "retract") return report(send(name, ids, [[name, value]]));
-  if (!["answer", "ask", "note"].includes(value)) return act(value, ids);
+  if (actionBar() && !["answer", "ask", "note"].includes(value)) return act(value, ids);
   const pressed = e.submitter?.matches("button"); // not by Enter
   if (!hasComment() && (value === "note" || !pressed)) return form.text.focus();
+  if (one("#reply-task") && value !== "note") return refuseForm(value, ids[0]);
   report(sendWithComment(value));
   if (!phone.matches) (chosen()?.firstElementChild ?? one("#pane .desk")).focus({ preventScroll: true });
 });

@@ -104,3 +104,31 @@ func TestBrowserAsksAndHandsOver(t *testing.T) {
 	clerk.open(clerk.script("location.pathname + location.search"))
 	clerk.expect(`/phoned/i.test(location.href + document.title) + " " + document.querySelector("#search").value`, "false Phoned")
 }
+
+// TestBrowserUndoesTheLastAction hands a draft over while an earlier fax can still be stopped.
+func TestBrowserUndoesTheLastAction(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	w := newWard(t, "NCFX_WEB_SENDDELAY=300")
+	b := startChromium(t)(w.url, 1300, 850)
+	b.signIn("clerk", adminPassword)
+	write := func(message string) {
+		b.open("/new?number=0202")
+		b.press("#cover", "#subject")
+		b.write("#message", message)
+		b.awaitText("Cover page only")
+		b.awaitText("Draft saved")
+	}
+	write("First")
+	b.press("#go", "#rows")
+	write("Second")
+	b.script(`document.querySelector("[commandfor=forward]").click(); ""`) // the line with Undo may cover it
+	b.write("#forward-to", "nurse\r\r")
+	b.awaitText("Handed over to nurse")
+	w.awaitScript(b, `document.querySelectorAll(".toast .unsend, .toast .unsend + p").length`, "2")
+	b.keys("z")
+	w.awaitScript(b, `document.querySelector("#message")?.value`, "Second")
+	if j := w.outgoing(1)[0]; j.State != fax.Queued {
+		t.Errorf("the earlier fax is %s, want it to wait", j.State)
+	}
+}

@@ -1,7 +1,7 @@
 // Dialogs that change or forward a fax are submitted in the background, so that an error stays beside the input.
 import { discardInput, keepInput, keptInput, storeComment } from "./kept-input.js";
 import { chosen } from "./list.js";
-import { all, go, newFormKey, one, post, retryKeys, say, sayFailure } from "./page.js";
+import { all, go, newFormKey, offerUnsend, one, post, retryKeys, say, sayFailure } from "./page.js";
 import { t } from "./text.js";
 
 const retryPeriod = 8000, retryDelay = 1000;
@@ -161,6 +161,7 @@ export function leaveWithUndo(next, text, action, fields, address = location.hre
 }
 const left = keptInput("undo");
 discardInput("undo");
+if (left) offerUnsend(document); // first, because that fax is older, and Undo is for the last action
 if (left) say(left.text, left.action && (() => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message))));
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same

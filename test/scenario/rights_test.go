@@ -117,6 +117,7 @@ var requests = map[string]request{
 	wire.CmdCounts:            {always(&wire.Done{}), answered},
 	wire.AskSearchFaxes.Name:  {always(&wire.SearchFaxes{Query: fax.Query{Drawer: fax.Received}}), answered},
 	wire.AskTriage.Name:       {always(&wire.Triage{Action: fax.ActionRead, IDs: []string{"nosuch"}}), answered},
+	wire.AskMoveTask.Name:     {always(&wire.MoveTask{ID: "move", Fax: "nosuch", Action: fax.ActionAnswer}), fax.NotFound},
 	wire.AskSignature.Name:    {always(&wire.Done{}), fax.NotFound},
 	wire.AskSetSignature.Name: {always(&wire.SetSignature{Upload: "nosuch"}), fax.NotFound},
 	wire.AskPreviewMarks.Name: {always(&wire.Submit{Order: fax.Order{ID: "preview", Number: "0301", Upload: "nosuch"}}), fax.NotFound},

@@ -135,7 +135,7 @@ func (l *Ledger) Forecast(id string, w Worker, colleagues, holders []string) (fa
 			return fax.Forecast{}
 		}
 		v := d.viewOf(f, w)
-		sending := receivedAction{&taskAction{ActOnTask: ActOnTask{Action: fax.ActionSend}, d: d}, v}
+		sending := receivedAction{&taskAction{ActOnTask: ActOnTask{Action: fax.ActionSend, Intent: fax.ActionAsk}, d: d}, v}
 		from := v.originsAfter(v.takeableFrom(holders))
 		var back, asked, handed []taskLink
 		for _, name := range colleagues {

@@ -35,7 +35,8 @@ var (
 // Whatever task actions and released commands do, also across an upgrade, and whoever is away, blocked or leaves:
 //
 //   - a fax leaves the last inbox only by an action that is meant to end work or to postpone it;
-//   - the comment of somebody who was asked reaches another inbox before the fax is done;
+//   - the comment of somebody who was asked reaches another inbox before the fax is done, unless the asker has
+//     both discarded and recalled the fax;
 //   - everybody who has the fax in the inbox can act on it;
 //   - the buttons keep their word: Return goes where it says, Done returns nothing, and Ask gives nobody a Done.
 func TestNoMoveLosesATask(t *testing.T) {
@@ -163,6 +164,16 @@ func (s *checkedStory) isAsked(account string) bool {
 	return slices.ContainsFunc(s.work(account).Tasks, func(t fax.Task) bool { return t.Mine && slices.ContainsFunc(t.Askers, canGet) })
 }
 
+// hasDiscarded reports whether an account has the fax in its own junk or trash.
+func (s *checkedStory) hasDiscarded(account string) bool {
+	f, err := s.ledger.Received(s.open)
+	s.succeed(err)
+	discarded := func(h fax.Holder) bool {
+		return fax.Fold(h.Name) == account && (h.Tray == fax.TrayJunk || h.Tray == fax.TrayTrash)
+	}
+	return slices.ContainsFunc(f.AllHolders(), discarded)
+}
+
 // hasClosed reports whether an account with a deputy has finished or discarded the fax in its own list.
 func (s *checkedStory) hasClosed(account string) bool {
 	f, err := s.ledger.Received(s.open)
@@ -218,7 +229,8 @@ func (s *checkedStory) try(step string) {
 		s.answerer = who
 	}
 	withdrawn := who == s.answerer && (verb == "retract" || verb == "undo")
-	if withdrawn || slices.ContainsFunc(inboxes, func(account string) bool { return account != s.answerer }) {
+	declined := verb == "recall" && s.listed == "" && s.hasDiscarded(who)
+	if withdrawn || declined || slices.ContainsFunc(inboxes, func(account string) bool { return account != s.answerer }) {
 		s.answerer = ""
 	}
 

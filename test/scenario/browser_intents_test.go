@@ -128,6 +128,12 @@ func TestBrowserUndoesTheLastAction(t *testing.T) {
 	w.awaitScript(b, `document.querySelectorAll(".toast .unsend, .toast .unsend + p").length`, "2")
 	b.keys("z")
 	w.awaitScript(b, `document.querySelector("#message")?.value`, "Second")
+
+	// On a later page, the key does not reach back to the earlier fax.
+	b.open("/outgoing")
+	w.awaitScript(b, `document.querySelectorAll(".toast .unsend button").length`, "1")
+	b.keys("z")
+	b.expect(`String(document.querySelectorAll(".toast .unsend button").length)`, "1")
 	if j := w.outgoing(1)[0]; j.State != fax.Queued {
 		t.Errorf("the earlier fax is %s, want it to wait", j.State)
 	}

@@ -52,9 +52,10 @@ function run(revert) {
   revert();
 }
 
-// undo reverts the last action, or else the last fax that can still be stopped.
+// undo reverts the last action, or else the last fax that can still be stopped. It skips a fax that
+// is older than an action on an earlier page, because the user means that action.
 export function undo() {
-  const revert = undoLast ?? reverts.get(all(".toast .unsend").at(-1));
+  const revert = undoLast ?? reverts.get(all(".toast .unsend:not(.older)").at(-1));
   if (revert) run(revert);
 }
 
@@ -106,6 +107,7 @@ export function post(address, fields) {
   const body = new URLSearchParams(fields), path = new URL(address, location).pathname;
   if (retryKeys.has(path)) body.set("form-key", retryKeys.get(path));
   const key = body.get("form-key");
+  if (offered.size) sessionStorage.setItem("older-unsends", [...offered].join(" "));
   const result = writes.settled.then(async () => {
     const response = await request(address, { method: "POST", body, keepalive: String(body).length < 60000 }); // the limit is 64 KiB
     if (!response.ok) throw new Error(await response.text(), { cause: response.status });
@@ -182,7 +184,12 @@ export function offerUnsend(page) {
   if (!form || offered.has(address)) return;
   offered.add(address);
   const unsend = unsendLatest = () => requestUnsend(address, [...new FormData(form)]);
-  say(one("span", form).textContent, unsend, Number(form.dataset.for))?.classList.add("unsend");
+  const line = say(one("span", form).textContent, unsend, Number(form.dataset.for));
+  line?.classList.add("unsend");
+  if (!line || !sessionStorage.getItem("older-unsends")?.split(" ").includes(address)) return;
+  line.classList.add("older");
+  one("button", line).ariaKeyShortcuts = null;
+  undoLast = null;
 }
 
 // expectUnsend makes Undo work at once for a fax whose offer comes with a refresh that is still running.

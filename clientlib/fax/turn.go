@@ -44,6 +44,9 @@ type ItemDetails struct {
 	Version string // as in Work
 	DoneBy  string // who has finished the fax, if the timeline says so
 
+	// LastMove has the author and time of the newest action that gave somebody a task. Unlike Task.Turn, it names a deputy.
+	LastMove Turn
+
 	// Draft is set in the inbox if a handed draft waits for the caller. Unless the draft is a reply to
 	// a received fax, the item has neither Received nor Job.
 	Draft *Draft

@@ -33,9 +33,11 @@ func (d *delta) reopenOriginal(f *receivedRecord, j *jobRecord) {
 	v, s := d.viewOf(f, Worker{Account: j.Owner}), stamp{"", j.Home, j.Updated}
 	questions := v.questionsTo(v.people...)
 	if j.State != fax.Undone {
-		if len(orZero(j.Request).Preparers) > 0 && len(questions) > 0 {
+		resumes := len(orZero(j.Request).Preparers) > 0 && len(questions) > 0
+		if resumes {
 			v.resumeQuestions(questions, j)
 		}
+		d.logStop(j, resumes)
 		return
 	}
 	member := j.Owner
@@ -67,6 +69,26 @@ func (d *delta) reopenOriginal(f *receivedRecord, j *jobRecord) {
 
 func (d *delta) logFailure(reply *jobRecord) {
 	d.log(refReceived+reply.repliesTo(), timelineEntry{Action: fax.ActionReplyFailed, At: reply.Updated, Job: reply.ID})
+}
+
+// logStop marks a stopped reply as undone in the timeline, unless a page may have arrived. If its sender has the
+// task again, it also marks the Done that followed.
+func (d *delta) logStop(reply *jobRecord, resumed bool) {
+	if !d.usesRevision9() || reply.Last != nil || reply.Order != nil {
+		return
+	}
+	t := d.timelineOf(refReceived + reply.repliesTo())
+	i := slices.IndexFunc(t.Entries, func(e timelineEntry) bool { return e.Action == fax.ActionFaxReply && e.Job == reply.ID })
+	if i < 0 {
+		return
+	}
+	t.Entries[i].Undone = true
+	last := &t.Entries[len(t.Entries)-1]
+	commented := slices.ContainsFunc(d.commentsOf(t.ref), func(c commentRecord) bool { return c.ID == last.ID })
+	if resumed && last.Action == fax.ActionDone && last.isBy(reply.Owner) && !commented {
+		last.Undone = true
+	}
+	d.store(inAnswers, timelines+t.ref, t)
 }
 
 // resumeQuestions undoes the Done that followed the submission of j.

@@ -3,6 +3,7 @@ package desk
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -221,6 +222,47 @@ func TestTimelineAndHistoryNameTheIntent(t *testing.T) {
 		}
 		if got, want := fmt.Sprint(history), "[assign/hand-over done/answer assign/ask]"; got != want {
 			t.Errorf("the history has %s, want %s", got, want)
+		}
+	})
+}
+
+func TestTimelineMarksAStoppedReply(t *testing.T) {
+	const sent = "clerk prepare-ask doctor, doctor fax-reply, "
+	for story, want := range map[string]string{
+		sent + "doctor done":                             "[]",
+		sent + "doctor done, doctor fails":               "[]",
+		sent + "doctor done, doctor stops":               "[fax-reply answer]",
+		sent + "doctor done+, doctor stops":              "[fax-reply]",
+		sent + "doctor done, clerk finish, doctor stops": "[fax-reply]",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newFilingTeam(t)
+			w.tell(story)
+			var undone []fax.Action
+			for _, e := range w.work("clerk").Timeline {
+				if e.Undone {
+					undone = append(undone, e.Action)
+				}
+			}
+			if got := fmt.Sprint(undone); got != want {
+				t.Errorf("after %q, %s are undone, want %s", story, got, want)
+			}
+		})
+	}
+}
+
+func TestListNamesTheDeputyWhoHasAnswered(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFilingTeam(t)
+		w.tell("clerk ask doctor, doctor away locum, locum answer")
+		items, err := w.visits["clerk"].SearchFaxes(t.Context(), fax.Query{ToDo: true, Tasks: true, Details: true})
+		w.succeed(err)
+		i := slices.IndexFunc(items, func(item fax.Item) bool { return item.Place().ID == w.open })
+		if i < 0 {
+			t.Fatal("the inbox lacks the fax")
+		}
+		if d := items[i].Details; d.LastMove != (fax.Turn{At: d.Tasks[0].Turn.At, By: "locum"}) {
+			t.Errorf("the last move is %+v, want that of locum at the time of %+v", d.LastMove, d.Tasks)
 		}
 	})
 }

@@ -108,7 +108,10 @@ func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Que
 // turnBadge describes a task that came from a colleague.
 func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 	newest := cmp.Or(d.Comment, &fax.Comment{})
-	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account))
+	if t.Turn.Reason == fax.TurnAnswered && t.Turn.At == d.LastMove.At { // a deputy's review is not the holder's
+		t.Turn.By = cmp.Or(d.LastMove.By, t.Turn.By)
+	}
+	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account)) && t.For != t.Turn.By
 	switch {
 	case t.Turn.Reason == fax.TurnReturned && r.away(t.Turn.By) != "":
 		return warnBadge(r.T("Back from %s", from) + " · " + r.away(t.Turn.By))

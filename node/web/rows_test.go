@@ -30,8 +30,12 @@ func TestRows(t *testing.T) {
 	user, anna := fax.Task{Holder: "clerk", Mine: true}, fax.Task{Holder: "anna"}
 	answered := with(fax.Task{For: "ben", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}})
 	answered.Details.Comment = &fax.Comment{By: "anna", Text: "Call her"}
+	byDeputy := with(fax.Task{For: "clerk", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna", At: 7}})
+	byDeputy.Details.LastMove = fax.Turn{By: "ben", At: 7}
 	for want, item := range map[string]fax.Item{
 		">Returned by anna for ben: Call her<": answered,
+		">Returned by ben<":                    byDeputy,
+		">Returned by anna<":                   with(fax.Task{For: "anna", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}}),
 		">With ben (deputy of anna)<":          with(fax.Task{Holder: "anna", Deputy: "ben"}),
 
 		">From anna<":           with(fax.Task{Holder: "clerk", Mine: true, Turn: fax.Turn{Reason: fax.TurnHanded, By: "anna"}}),

@@ -32,8 +32,11 @@ func TestRows(t *testing.T) {
 	answered.Details.Comment = &fax.Comment{By: "anna", Text: "Call her"}
 	byDeputy := with(fax.Task{For: "clerk", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna", At: 7}})
 	byDeputy.Details.LastMove = fax.Turn{By: "ben", At: 7}
+	refused := with(fax.Task{Turn: fax.Turn{Reason: fax.TurnAnswered, By: "cleo"}})
+	refused.Details.Replies = []fax.Reply{{By: "cleo", From: "ben", Claimable: true}}
 	for want, item := range map[string]fax.Item{
 		">Returned by anna for ben: Call her<": answered,
+		">Returned by cleo<":                   refused,
 		">Returned by ben<":                    byDeputy,
 		">Returned by anna<":                   with(fax.Task{For: "anna", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}}),
 		">With ben (deputy of anna)<":          with(fax.Task{Holder: "anna", Deputy: "ben"}),

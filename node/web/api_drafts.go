@@ -37,9 +37,6 @@ func (s *Server) sendDraft(q *http.Request, v api.Visit, saved fax.Draft, option
 	if err != nil {
 		return j, err
 	}
-	r.discardSent(d.ID)
-	if d.Handed {
-		r.finishOriginal(d)
-	}
+	r.closeSent(d)
 	return j, nil
 }

@@ -182,10 +182,7 @@ func (r *request) send() error {
 		again.Wrong = r.ErrorText(err)
 		return r.renderCompose(httpStatus(err), again)
 	}
-	r.discardSent(d.ID)
-	if d.Handed {
-		r.finishOriginal(d)
-	}
+	r.closeSent(d)
 	if r.Header.Get("Sec-Fetch-Dest") == "empty" {
 		r.w.WriteHeader(http.StatusNoContent)
 		return nil

@@ -38,7 +38,7 @@ func (r *request) fillIn(place listPlace) error {
 		http.Redirect(r.w, r.Request, p.Large(), http.StatusSeeOther)
 		return nil
 	}
-	if p.Marking, err = r.markForm(p.faxView); err != nil {
+	if p.Marking, err = r.markForm(p.faxView, p.Work); err != nil {
 		return err
 	}
 	d := &p.Marking.Draft
@@ -71,7 +71,7 @@ func (r *request) countHanded(form *markForm) {
 	form.Draft.Next += "?done=" + strconv.Itoa(done+1)
 }
 
-func (r *request) markForm(f *faxView) (*markForm, error) {
+func (r *request) markForm(f *faxView, work workView) (*markForm, error) {
 	form, sender := &markForm{Draft: draft{Window: rand.Text()}, Merged: r.mergeNote()}, url.Values{}
 	if reply, err := url.Parse(f.Sender.Reply); err == nil {
 		sender = reply.Query()
@@ -88,7 +88,7 @@ func (r *request) markForm(f *faxView) (*markForm, error) {
 	d := &form.Draft
 	if form.Stored = saved.ID != ""; form.Stored {
 		d.load(saved)
-		form.FollowsTask = d.Handed && saved.Handover.Shared
+		form.FollowsTask = d.Handed && saved.Handover.Shared || r.isRestoredForm(saved) && (work.Question || work.HandedOver)
 	} else {
 		d.ID, d.Original = r.cfg.NewID(), f.ID
 		if profile, _ := r.visit.Profile(r.Context()); newDraft(profile).Cover { // the desk still applies a locked cover page

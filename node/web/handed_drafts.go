@@ -79,6 +79,25 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	return badge{Sign: "clock", Text: r.T("With %s", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
 
+// closeSent discards a draft that has been sent. If a colleague has prepared it, the task on its original ends.
+func (r *request) closeSent(d draft) {
+	prepared := d.Handed
+	if !prepared && d.ID != "" && d.answered() != "" {
+		saved, _ := r.visit.Draft(r.Context(), d.ID) // without it, the user keeps the task
+		prepared = r.isRestoredForm(saved)
+	}
+	r.discardSent(d.ID)
+	if prepared {
+		r.finishOriginal(d)
+	}
+}
+
+// isRestoredForm reports whether a colleague has prepared d, and the user has sent it and undone that.
+func (r *request) isRestoredForm(d fax.Draft) bool {
+	own := func(p fax.Preparer) bool { return r.isUser(p.Account) }
+	return d.Handover == nil && len(d.Preparers) > 0 && !slices.ContainsFunc(d.Preparers, own)
+}
+
 // finishOriginal ends the user's task on the original of a handed draft that has been sent.
 func (r *request) finishOriginal(d draft) {
 	id := d.answered()

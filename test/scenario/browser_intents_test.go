@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -137,4 +139,61 @@ func TestBrowserUndoesTheLastAction(t *testing.T) {
 	if j := w.outgoing(1)[0]; j.State != fax.Queued {
 		t.Errorf("the earlier fax is %s, want it to wait", j.State)
 	}
+}
+
+// TestBrowserSendsAFormAfterUndo checks that a prepared form keeps its promise when it is sent for the second time.
+func TestBrowserSendsAFormAfterUndo(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	tab, w := startChromium(t), newWard(t, "NCFX_WEB_SENDDELAY=300")
+	w.arrive(3)
+	forms := w.list(fax.TrayOpen)
+	clients := map[string]*clientlib.Client{"clerk": w.clerk, "nurse": w.north.login(t, "nurse", adminPassword)}
+	b := tab(w.url, 1366, 768)
+	b.signIn("clerk", adminPassword)
+	for i, button := range []string{".main", ".second button", ".second button"} {
+		b.open("/fax/" + forms[i].ID + "?fill=1")
+		w.awaitScript(b, `"tool" in document.body.dataset && document.readyState`, "complete")
+		w.watchPreviews(b)
+		b.do("choose the stamp", chromedp.Click(chromedp.CSS("[data-mark=stamp]")))
+		w.awaitScript(b, "document.body.dataset.tool", "stamp")
+		b.dragOver(mouse, ".mark-layer", [2]float64{.6, .05})
+		w.awaitMarks(b, 1)
+		b.press(".hand-over", "#forward-to")
+		b.script(`document.querySelector("#forward-to").select(); ""`)
+		b.keys("nurse")
+		b.awaitText("Hand over to nurse")
+		b.press("#forward "+button, "#rows")
+	}
+	b = tab(w.url, 1366, 768)
+	b.signIn("nurse", adminPassword)
+	holders := func(id string) func() string {
+		return func() string {
+			var names []string
+			for name, c := range clients {
+				inbox := must(c.SearchFaxes(t.Context(), fax.Query{ToDo: true}))(t)
+				if slices.ContainsFunc(inbox, func(item fax.Item) bool { return item.Received != nil && item.Received.ID == id }) {
+					names = append(names, name)
+				}
+			}
+			return fmt.Sprint(names)
+		}
+	}
+	for i, c := range []struct{ promise, holders string }{
+		{"Sending returns this fax to clerk.", "[clerk]"},
+		{"Sending finishes this fax.", "[]"},
+	} {
+		b.open("/fax/" + forms[i].ID + "?fill=1")
+		for range 2 {
+			b.awaitText(c.promise)
+			w.await("[nurse]", holders(forms[i].ID))
+			b.press("#fax-back", ".toast .unsend")
+			w.await(c.holders, holders(forms[i].ID))
+			b.keys("z")
+			b.awaitText("The fax was not sent.")
+		}
+	}
+	b.open("/fax/" + forms[2].ID + "?fill=1")
+	b.press("#reply-task button", ".toast button")
+	w.await("[clerk]", holders(forms[2].ID))
 }

@@ -21,8 +21,10 @@ func (r *request) rowStatus(item fax.Item, d *fax.ItemDetails, q fax.Query, stat
 	if state.Text == "" && item.Received != nil {
 		state = r.receivedBadge(*item.Received, d, q)
 	}
-	unsent := len(d.Replies) > 0 && d.Replies[0].State == "" && d.Replies[0].From != "" // so the answer is a refusal
-	answer := state.Sign == "reply" && (unsent || d.Comment != nil && strings.HasSuffix(state.Text, d.Comment.Text))
+	refused := slices.ContainsFunc(d.Replies, func(form fax.Reply) bool {
+		return form.State == "" && (form.From != "" || form.By == r.personName(d.LastMove.By))
+	})
+	answer := state.Sign == "reply" && (refused || d.Comment != nil && strings.HasSuffix(state.Text, d.Comment.Text))
 	pressing := state.Colour == "warn" || state.Colour == "bad" || answer
 	if reply.Text != "" && !pressing || reply.Colour == "bad" {
 		state = reply

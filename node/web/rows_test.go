@@ -34,8 +34,11 @@ func TestRows(t *testing.T) {
 	byDeputy.Details.LastMove = fax.Turn{By: "ben", At: 7}
 	refused := with(fax.Task{Turn: fax.Turn{Reason: fax.TurnAnswered, By: "cleo"}})
 	refused.Details.Replies = []fax.Reply{{By: "cleo", From: "ben", Claimable: true}}
+	abandoned := with(fax.Task{Turn: fax.Turn{Reason: fax.TurnAnswered, By: "dora"}})
+	abandoned.Details.Replies, abandoned.Details.LastMove = []fax.Reply{{By: "dora"}}, fax.Turn{By: "dora"}
 	for want, item := range map[string]fax.Item{
 		">Returned by anna for ben: Call her<": answered,
+		">Returned by dora<":                   abandoned,
 		">Returned by cleo<":                   refused,
 		">Returned by ben<":                    byDeputy,
 		">Returned by anna<":                   with(fax.Task{For: "anna", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}}),

@@ -194,5 +194,6 @@ func TestBrowserHandsOver(t *testing.T) {
 	doctor.keys("Wrong dose\r")
 	w.awaitScript(doctor, toDo, "/todo 0 0")
 	click(doctor, ".toast button")
+	w.awaitScript(doctor, `document.querySelector("#comment")?.value`, "Wrong dose")
 	doctor.awaitText("Sending returns this fax")
 }

@@ -1,5 +1,5 @@
 // Dialogs that change or forward a fax are submitted in the background, so that an error stays beside the input.
-import { discardInput, keepInput, keptInput, storeComment } from "./kept-input.js";
+import { discardInput, keepInput, keptInput, returnComment, storeComment } from "./kept-input.js";
 import { chosen } from "./list.js";
 import { all, go, newFormKey, offerUnsend, one, post, retryKeys, say, sayFailure } from "./page.js";
 import { t } from "./text.js";
@@ -155,14 +155,20 @@ function describeReceiver(form) {
 }
 
 // leaveWithUndo goes to the page next, which shows text. With an action, its Undo posts fields there and goes to address.
-export function leaveWithUndo(next, text, action, fields, address = location.href) {
-  keepInput({ text, action, fields, address }, "undo");
+// Undo withdraws the comment of the action on fields.fax, which then is in its input field again.
+export function leaveWithUndo(next, text, action, fields, address = location.href, comment = "") {
+  keepInput({ text, action, fields, address, comment }, "undo");
   go(next);
 }
 const left = keptInput("undo");
 discardInput("undo");
 if (left) offerUnsend(document); // first, because that fax is older, and Undo is for the last action
-if (left) say(left.text, left.action && (() => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message))));
+if (left) say(left.text, left.action && (() => post(left.action, left.fields).then(goBack, e => sayFailure(e.message))));
+
+function goBack() {
+  if (left.comment) returnComment(left.fields.fax, left.comment);
+  go(left.address);
+}
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
 // text. Otherwise its only meaning is preselected, or else its only colleague, unless a destination has the same name.

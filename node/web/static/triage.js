@@ -231,8 +231,8 @@ document.addEventListener("sent", ({ detail }) => {
 // refuseForm returns the fax of a prepared form unsigned, and opens the next form.
 async function refuseForm(action, id) {
   try {
-    const { text, undo } = await sendWithComment(action);
-    leaveWithUndo(one("input[name=next]").value, text, undo && "/triage", { do: undo, fax: id, "form-key": newFormKey() });
+    const { text, undo, comment } = await sendWithComment(action), fields = { do: undo, fax: id, "form-key": newFormKey() };
+    leaveWithUndo(one("input[name=next]").value, text, undo && "/triage", fields, location.href, undo === "undo" ? comment : "");
   } catch (e) { sayFailure(e.message); }
 }
 

@@ -24,6 +24,7 @@ func (c *Cluster) Members() []members.Status {
 		return nil
 	}
 	alive, leader, voters := c.table.Alive(), c.Leader(), c.feed.Parts()
+	branches := c.Branches()
 	status := make([]members.Status, 0, len(nodes))
 	for _, n := range nodes {
 		votes, known := voters[n.Name]
@@ -33,6 +34,7 @@ func (c *Cluster) Members() []members.Status {
 			Running:   n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
 			Congested: c.reach.Of(n.Name).Congested(),
 			Resting:   c.Resting(n.Name),
+			Branch:    branches[n.Name],
 			Voter:     votes,
 			Standby:   known && !votes,
 			Leader:    n.Name == leader,

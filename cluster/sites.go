@@ -29,3 +29,20 @@ func (c *Cluster) sites() map[string]string {
 	}
 	return sites
 }
+
+// Branches returns the set of members whose site is a branch.
+func (c *Cluster) Branches() map[string]bool {
+	sites, _ := c.ledger.Sites() // an unreadable ledger stops the node
+	branches := map[string]bool{}
+	for _, s := range sites {
+		if s.Branch {
+			for _, name := range s.Nodes {
+				branches[name] = true
+			}
+		}
+	}
+	return branches
+}
+
+// IsBranch reports whether this node's site is a branch.
+func (c *Cluster) IsBranch() bool { return c.Branches()[c.id.Name] }

@@ -14,7 +14,12 @@ type Site struct {
 	Nodes    []string `msgpack:"-" json:"-"` // the members at the site
 	Settings int      `msgpack:"-" json:"-"` // number of settings that are stored for it
 	Rules    int      `msgpack:"-" json:"-"` // number of dial plan and policy rules that name it
+	Branch   bool     `msgpack:"-" json:"-"` // BranchSetting is 1 for it; any other site is a main site
 }
+
+// BranchSetting is the stored setting that makes a site a branch. The servers of a branch have no
+// standing vote, keep other sites' documents only if no main site can, and make no backups.
+const BranchSetting = "NODE.BRANCH"
 
 // HasName reports whether name is the site's current name or a former one, ignoring case.
 func (s Site) HasName(name string) bool {
@@ -43,6 +48,12 @@ func (all Sites) ID(name string) string {
 func (all Sites) Name(id string) string {
 	s, _ := all.Find(id)
 	return s.Name
+}
+
+// IsBranch reports whether the site with this name or ID is a branch.
+func (all Sites) IsBranch(name string) bool {
+	s, _ := all.Find(name)
+	return s.Branch
 }
 
 // Named returns r with the current names of its sites.

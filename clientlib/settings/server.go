@@ -26,6 +26,7 @@ var ServerSchema = ForLines(SerialLine, SimulatedLine)
 var serverKeys = []Key{
 	{Section: "NODE", Name: "NAME", Kind: Text, High: fax.MaxName, Help: "Name of this server, unique in the cluster."},
 	{Section: "NODE", Name: "SITE", Kind: Text, High: fax.MaxName, Help: "This server's site, by its current or a former name; rename a site under Administration, not here. Voters (the servers that count for the quorum) are spread across sites; servers without a SITE count as one site."},
+	{Section: "NODE", Name: "BRANCH", Kind: Flag, Default: "0", Scope: OfSite, Live: true, Help: "1: the site is a branch. Its servers have no standing vote, keep other sites' documents only if no main site can, and make no backups (docs/operate/branches.md). Stored for a site in the cluster; a server's file cannot set it."},
 	{Section: "NODE", Name: "VOTE", Kind: Flag, Default: "1", Help: "0: never make this server a voter, so it does not count for the quorum. Use it for a machine that is often off or has a slow connection."},
 	{Section: "NODE", Name: "DRAINLIMIT", Kind: Number, Default: "300", High: 4 * 3600, Live: true, Help: "Seconds for which calls in progress may continue when the server is stopped or a line is drained; 0: hang up at once."},
 	{Section: "TELEPHONE", Name: "COUNTRY", Kind: Text, High: 2, Scope: OfCluster, Live: true, Help: "Two-letter code of the country of this server's lines, such as DE or US. If set, numbers are converted to that country's dialling format."},

@@ -150,7 +150,9 @@ func readSites(st state) (sites fax.Sites, err error) {
 	}
 	values, valuesErr := scan[SettingValue](st, inNodeSettings, settingValuePrefix, 0)
 	for _, v := range values {
-		site(v.Site).Settings++
+		s := site(v.Site)
+		s.Settings++
+		s.Branch = s.Branch || v.Name == fax.BranchSetting && v.Value == "1"
 	}
 	sites = slices.DeleteFunc(sites, func(s fax.Site) bool { return s.ID == "" })
 	slices.SortFunc(sites, func(a, b fax.Site) int { return cmp.Compare(fax.Fold(a.Name), fax.Fold(b.Name)) })

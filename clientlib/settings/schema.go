@@ -57,6 +57,8 @@ type Key struct {
 	Widens bool
 	// Shared reports whether the cluster can store the value. ForLines derives it from Scope.
 	Shared bool
+	// SiteOnly is set if the value counts only when it is stored for a named site.
+	SiteOnly bool
 	// Live is set if a running node applies a change. A trunk is reopened for a change of any other key.
 	Live bool
 	// Secret is set if the value is never shown. SentTo lists the keys of the section that decide who

@@ -217,7 +217,7 @@ func TestTemplateRoundTrip(t *testing.T) {
 			}
 		}
 		for _, k := range ServerSchema.Keys {
-			if !strings.Contains(string(f.Bytes()), k.Name+"=") {
+			if !k.SiteOnly && !strings.Contains(string(f.Bytes()), k.Name+"=") {
 				t.Errorf("%s is not shown", k.Name)
 			}
 		}

@@ -20,7 +20,7 @@ func (s *Schema) Template(values Layer) (*File, error) {
 		}
 		b.WriteString("\n" + head + "\n")
 		for _, k := range s.Keys {
-			if !k.inSection(section) {
+			if !k.inSection(section) || k.SiteOnly {
 				continue
 			}
 			fmt.Fprintf(&b, "; %s\n", k.Help)

@@ -95,6 +95,11 @@ func (s *Schema) Resolve(layers ...Layer) (*Values, []*Fault, error) {
 				warnings = append(warnings, &Fault{Where: given.Origin, Text: fmt.Sprintf("[%s] %s is not a setting of %s; it is ignored", given.Section, given.Key, s.File)})
 				continue
 			}
+			if k.SiteOnly && !given.Stored {
+				text := fmt.Sprintf("[%s] %s is ignored here, because it describes a site; use faxmesh admin setting set --site NAME", given.Section, given.Key)
+				warnings = append(warnings, &Fault{Where: given.Origin, Text: text, Section: given.Section, Key: k.Name})
+				continue
+			}
 			if warning := given.commentWarning(); warning != nil {
 				warnings = append(warnings, warning)
 			}

@@ -85,6 +85,8 @@ func overridesIn(snap Snapshot, members []fax.Node, machines map[string]settings
 	add := func(s settings.Setting, scope fax.SettingScope, source string) {
 		if _, k, _ := Lookup(s.Name()); k.Secret {
 			s.Value = ""
+		} else if k.SiteOnly && !s.Stored {
+			return
 		}
 		if snap.Scope.Node == "" && (snap.Scope.Site == "" || sameName(snap.Scope.Site, locate(members, scope).Site)) {
 			found[s.Name()] = append(found[s.Name()], fax.SettingOverride{Site: snap.named(scope).Site, Node: scope.Node, Value: fmt.Sprintf("%.100s", s.Value), Source: source, Origin: s.Origin})

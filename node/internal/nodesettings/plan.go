@@ -154,6 +154,9 @@ func (p *plan) edit(e fax.SettingEdit) (err error) {
 	if !known {
 		return fax.Errorf(fax.NotFound, "there is no setting %.80q; see: faxmesh admin setting list --all", e.Name)
 	}
+	if k.SiteOnly && e.Site == "" {
+		return fax.Errorf(fax.Invalid, "%s describes a site; name the site with --site", e.Name)
+	}
 	if e.Value, err = canonical(k, e.Value); err != nil {
 		return fax.Errorf(fax.Invalid, "%s %v", e.Name, err)
 	}
@@ -247,6 +250,9 @@ func (p *plan) finish(machines map[string]settings.Layer) (ledger.SettingsRevisi
 	}
 	if !slices.ContainsFunc(r.Change.Values, ledger.SettingValue.OfNodes) {
 		return r, nil
+	}
+	if err := p.checkBranches(r.Change.Values); err != nil {
+		return r, fax.InField(fax.BranchSetting, err)
 	}
 	return r, p.check(machines)
 }

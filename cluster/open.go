@@ -219,6 +219,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		Show: func(l presence.Load) error { return c.publisher.SetLoad(l) }, Traits: c.traits, Logger: c.opt.Logger,
 		Suspended:   func(node string) bool { return !c.canStore(node) },
 		Awaited:     c.reach.Awaited,
+		Branches:    c.branchesByAge,
 		BeforeWrite: c.opt.BeforeWrite,
 	})
 	if err != nil {

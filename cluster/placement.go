@@ -1,6 +1,10 @@
 package cluster
 
 import (
+	"cmp"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/cluster/replica"
@@ -18,3 +22,20 @@ func (c *Cluster) traits(node string) replica.Traits {
 	}
 	return t
 }
+
+// branchesByAge returns the members at branches, oldest first, so that a new branch does not change
+// which one collects copies.
+func (c *Cluster) branchesByAge() (names []string) {
+	branches := c.Branches()
+	nodes, _ := c.roster.Nodes() // an unreadable ledger stops the node
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n fax.Node) bool { return !branches[n.Name] })
+	slices.SortStableFunc(nodes, func(a, b fax.Node) int { return cmp.Compare(a.Joined, b.Joined) })
+	for _, n := range nodes {
+		names = append(names, n.Name)
+	}
+	return names
+}
+
+// CollectingBranch returns the branch server that collects copies because there is no second main
+// site to take them, or "" if there is none.
+func (c *Cluster) CollectingBranch() (node string) { return c.documents.Collector() }

@@ -61,6 +61,7 @@ type Config struct {
 	Sites     func() map[string]string // site of each member
 	Suspended func(node string) bool   // see replica.Config
 	Awaited   func(node string) bool   // likewise
+	Branches  func() []string          // likewise
 	Traits    func(node string) replica.Traits
 	Propose   func(ctx context.Context, c ledger.Command) (ledger.Result, error)
 	Resting   func() bool                 // reports whether this node is suspended (disk full)
@@ -110,6 +111,7 @@ func Open(cfg Config) (*Documents, error) {
 	d.Replica = replica.Open(replica.Config{
 		Name: cfg.Name, Store: store, Copies: cfg.Copies, Listener: cfg.Listener, Dial: cfg.Dial, Others: cfg.Others, Members: cfg.Members, Sites: cfg.Sites, Suspended: cfg.Suspended,
 		Cache: cache, CacheLimit: cacheLimit, Archived: cfg.Ledger.Archived, Traits: cfg.Traits, Awaited: cfg.Awaited,
+		Branches: cfg.Branches, Foreign: d.foreign,
 		Alone: d.isIsland, Records: records{d}, Admit: d.admitCopy, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
 	})
 	return d, nil

@@ -19,6 +19,7 @@ type DocumentUse struct {
 	Account string     `json:"account,omitempty"`
 	Number  string     `json:"number,omitempty"` // of the other party
 	At      fax.Millis `json:"at,omitempty"`
+	Node    string     `json:"-"` // that accepted or received the fax; "" for other records
 }
 
 // of returns a use like u for each of the documents.
@@ -39,11 +40,11 @@ var documentUsers = []struct {
 	uses   func(key string, value []byte) ([]DocumentUse, error)
 }{
 	{inReceived, "", usesOf(func(_ string, f receivedRecord) []DocumentUse {
-		u := DocumentUse{Kind: "received", ID: f.ID, Number: sender(f.ReceivedFax), At: f.At}
+		u := DocumentUse{Kind: "received", ID: f.ID, Number: sender(f.ReceivedFax), At: f.At, Node: f.Node}
 		return append(u.of("pages", f.Fax), u.of("text", withReading(nil, f.Reading)...)...)
 	})},
 	{inJobs, "", usesOf(func(_ string, j jobRecord) []DocumentUse {
-		u := DocumentUse{Kind: "outgoing", ID: j.ID, Account: j.Owner, Number: j.Number, At: j.Submitted}
+		u := DocumentUse{Kind: "outgoing", ID: j.ID, Account: j.Owner, Number: j.Number, At: j.Submitted, Node: j.Home}
 		uses := append(u.of("pages", j.Fax), u.of("original", j.Sources()...)...)
 		return append(uses, u.of("text", withReading(nil, j.Reading)...)...)
 	})},

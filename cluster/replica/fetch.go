@@ -69,12 +69,12 @@ func (r *Replica) follow(ctx context.Context, t *transfer) bool {
 
 // nearestFirst ranks nodes for fetching a document. Those at this node's site come
 // first: they are faster, and still respond when the site has just been cut off. Poorly
-// connected nodes come last.
+// connected nodes come later, and branches last.
 func (r *Replica) nearestFirst(hash string, nodes []string) []string {
 	p, ranked := r.placement(), rank(hash, nodes)
 	slices.SortStableFunc(ranked, func(a, b string) int {
 		t, u := p.traits[a], p.traits[b]
-		return cmp.Or(cmp.Compare(t.Grade, u.Grade), cmp.Compare(b2i(t.Distant), b2i(u.Distant)))
+		return cmp.Or(cmp.Compare(t.branch, u.branch), cmp.Compare(t.Grade, u.Grade), cmp.Compare(b2i(t.Distant), b2i(u.Distant)))
 	})
 	near := slices.DeleteFunc(slices.Clone(ranked), func(n string) bool { return p.site(n) != p.home })
 	return append(near, except(ranked, near...)...)

@@ -14,19 +14,32 @@ type Traits struct {
 	Distant bool // other nodes respond sooner, which matters only for fetching
 	Room    diskspace.Level
 	OwnSite bool // it keeps no copies for other sites
+
+	branch int // 0 at a main site, or else its position in Config.Branches, from 1
 }
 
+func (t Traits) isBranch() bool { return t.branch > 0 }
+
 // compare orders nodes from the most suitable. A slow link is better than a disk that is nearly
-// full, and worse than one that is filling up.
+// full, and worse than one that is filling up. Branches follow every main server that can store, in a
+// fixed order, so that one of them collects what the main sites cannot take.
 func (t Traits) compare(u Traits) int {
-	return cmp.Or(cmp.Compare(max(t.Room, diskspace.Tight), max(u.Room, diskspace.Tight)),
-		cmp.Compare(b2i(t.OwnSite), b2i(u.OwnSite)), cmp.Compare(t.Grade, u.Grade), cmp.Compare(t.Room, u.Room))
+	return cmp.Or(
+		cmp.Compare(b2i(t.Room == diskspace.Full), b2i(u.Room == diskspace.Full)),
+		cmp.Compare(b2i(t.isBranch()), b2i(u.isBranch())),
+		cmp.Compare(max(t.Room, diskspace.Tight), max(u.Room, diskspace.Tight)),
+		cmp.Compare(b2i(t.OwnSite), b2i(u.OwnSite)),
+		cmp.Compare(t.branch, u.branch),
+		cmp.Compare(t.Grade, u.Grade),
+		cmp.Compare(t.Room, u.Room),
+	)
 }
 
 // placement decides which nodes store a document: copies nodes, at two sites if possible.
 //
 // Traits only choose where a missing copy goes, and which surplus copy is removed. Every stored
-// copy counts, so none moves when traits change or when nodes disagree about them.
+// copy counts, so none moves when traits change or when nodes disagree about them. The exception is
+// a branch, which moves the documents of other sites away; see vacate.
 type placement struct {
 	copies int
 	site   func(node string) string
@@ -37,6 +50,23 @@ type placement struct {
 // willing returns those of nodes that accept copies from the home site.
 func (p placement) willing(nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return p.traits[n].OwnSite && p.site(n) != p.home })
+}
+
+// mains returns those of nodes that are at a main site.
+func (p placement) mains(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return p.traits[n].isBranch() })
+}
+
+// collector returns the branch server that provides the second site for the documents of a main
+// site, or "" if the main sites provide it for each other.
+func (p placement) collector(nodes []string) string {
+	for _, node := range p.mains(nodes) {
+		p.home = p.site(node)
+		if second, _ := p.next("", []string{node}, nodes); p.traits[second].isBranch() {
+			return second
+		}
+	}
+	return ""
 }
 
 // rank orders nodes for storing and fetching a document, by rendezvous hashing. The order

@@ -40,6 +40,7 @@ func (w *testCluster) putMany(t *testing.T, node string) (hashes []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		w.origins.Store(doc.Hash, node)
 		w.mu.Lock()
 		w.needed[doc.Hash] = true
 		w.mu.Unlock()

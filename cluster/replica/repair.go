@@ -21,7 +21,7 @@ const (
 	repairRetry        = 2 * time.Second        // first retry of an incomplete round; doubles up to repairEvery
 	repairOwed         = 5 * time.Second        // after Put left a document under-replicated, so that its record exists
 	maxScan            = 4096                   // documents per round; the next round continues from there
-	thinScan           = 256                    // replaces maxScan in routine rounds if a link is thin: each hash costs 32 bytes per node asked
+	thinScan           = 256                    // replaces maxScan in routine rounds if there is a thin link or a branch: each hash costs 32 bytes per node asked
 	maxUnderReplicated = 100_000                // under-replicated documents tracked
 	rateBurst          = 1 << 20                // bytes
 
@@ -124,7 +124,7 @@ func (r *Replica) repair(ctx context.Context, now time.Time) (more bool, err err
 	}
 	after, limit := r.rounds.cursor, maxScan
 	for _, t := range p.traits {
-		if t.Grade > 0 && r.rounds.fastPasses == 0 {
+		if (t.Grade > 0 || t.isBranch()) && r.rounds.fastPasses == 0 {
 			limit = thinScan
 		}
 	}

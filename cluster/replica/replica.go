@@ -50,6 +50,12 @@ type Config struct {
 	Upgraded, Paced func() bool
 	// Traits, if not nil, describes a member or this node.
 	Traits func(node string) Traits
+	// Branches, if not nil, returns the members at branches, which may include this node. They get
+	// copies in that order, and only if the main sites cannot take them.
+	Branches func() []string
+	// Foreign returns the locally stored documents that only the records of other sites reference.
+	// It is required if Branches is set.
+	Foreign func(ctx context.Context) ([]string, error)
 	// Alone reports whether this node has no quorum.
 	Alone   func() bool
 	Records Records
@@ -119,6 +125,7 @@ func Open(cfg Config) *Replica {
 	r.work.Go(r.replaceLoop)
 	r.work.Go(r.scrubLoop)
 	r.work.Go(r.collectLoop)
+	r.work.Go(r.vacateLoop)
 	return r
 }
 
@@ -155,13 +162,26 @@ func (r *Replica) placement() placement {
 		sites = r.cfg.Sites()
 	}
 	p := placement{copies: r.cfg.Copies, site: func(node string) string { return sites[node] }, home: sites[r.cfg.Name]}
+	p.traits = make(map[string]Traits, len(sites))
 	if r.cfg.Traits != nil {
-		p.traits = make(map[string]Traits, len(sites))
 		for node := range sites {
 			p.traits[node] = r.cfg.Traits(node)
 		}
 	}
+	if r.cfg.Branches != nil {
+		for i, node := range r.cfg.Branches() {
+			t := p.traits[node]
+			t.branch = i + 1
+			p.traits[node] = t
+		}
+	}
 	return p
+}
+
+// Collector returns the branch server that gets second copies because no other main site takes
+// them, or "" if there is none. It disregards which members are down.
+func (r *Replica) Collector() string {
+	return r.placement().collector(slices.Sorted(slices.Values(append(slices.Clone(r.cfg.Members()), r.cfg.Name))))
 }
 
 // spread copies a local document to candidates until p is satisfied or no candidate is left,

@@ -40,10 +40,11 @@ func (r *Replica) trim(ctx context.Context, now time.Time) (trimmed int, err err
 // trimBatch removes this node's surplus copies among the next batch of documents. A copy is surplus
 // if it is old, and placement prefers enough other holders to this node. Those holders first
 // verify and pin their copies, so that two nodes never both delete. Nothing is removed while a
-// member is down.
+// main server is down. Among dozens of branches one usually is, so they are not waited for.
 func (r *Replica) trimBatch(ctx context.Context, now time.Time) (trimmed int, err error) {
 	others := r.cfg.Others()
-	if len(others) < len(r.cfg.Members()) || len(others) < r.cfg.Copies {
+	absent := except(r.cfg.Members(), others...)
+	if len(r.placement().mains(absent)) > 0 || len(others) < r.cfg.Copies {
 		return 0, nil
 	}
 	hashes, err := r.storedBefore(now.Add(-TrimAfter))

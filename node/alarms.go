@@ -31,6 +31,7 @@ func (n *Node) openOverview() {
 		Cluster:   n.cluster,
 		Monitor:   n.monitor,
 		Trunks:    n.trunks.List,
+		Backups:   n.backups.Warnings,
 		FileRules: func() policy.Rules { return n.desk.FileRules() }, // the desk opens later
 	}
 }

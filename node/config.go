@@ -158,6 +158,8 @@ type Backups struct {
 	Archived               bool // include the documents in the object store
 	// Inputs returns the passphrase and the node's settings files. It is called for each backup.
 	Inputs func() (passphrase string, files []backup.File, err error)
+	// DefaultFolder means that the node's settings name no folder. A branch then makes no backups.
+	DefaultFolder bool
 }
 
 // Directory configures an LDAP directory that is mirrored into a shared address book.

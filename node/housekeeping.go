@@ -42,7 +42,7 @@ func (n *Node) openBackups() {
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		n.backups.Start(ctx, (*autobackup.Settings)(cfg.Backups), cfg.Digests["BACKUP"], tasks)
 	}, "BACKUP")
-	n.backups.ServeList()
+	n.backups.Serve()
 }
 
 func (n *Node) openRetention(cfg Config) {

@@ -75,6 +75,14 @@ func (x *Series) prepare() error {
 	return x.state.write(x.own)
 }
 
+// Remains returns the directory of the node's last scheduled backup, or "" if that holds no files.
+func (x *Series) Remains() (dir string) {
+	if entries, _ := os.ReadDir(x.state.Written); len(entries) == 0 { // also if it was deleted
+		return ""
+	}
+	return x.state.Written
+}
+
 // countSuccessor records that another backup has followed the one dated future, and returns how
 // many have.
 func (x *Series) countSuccessor(future time.Time) (int, error) {

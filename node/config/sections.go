@@ -105,6 +105,7 @@ func (m Machine) backups(cfg *node.Config, values *settings.Values) error {
 	}
 	folder := m.backupFolder(b.Folder)
 	cfg.Backups = &node.Backups{Folder: folder, Hour: b.Hour, Hours: b.Hours, Keep: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly, Archived: b.Archived}
+	cfg.Backups.DefaultFolder = b.Folder == ""
 	cfg.Backups.Inputs = func() (string, []backup.File, error) {
 		if b.Folder == "" { // any other folder may be a disk that is not mounted
 			if err := durable.MkdirAll(folder, 0o700); err != nil {

@@ -46,16 +46,18 @@ type Config struct {
 	// Make writes and verifies a backup named after the time now. warning describes a fault
 	// that did not prevent the backup, if any.
 	Make func(ctx context.Context, now time.Time) (warning string, err error)
-	Log  *slog.Logger
+	// Paused, if not nil, reports whether no backups are due for now. It must not block.
+	Paused func() bool
+	Log    *slog.Logger
 }
 
 // Scheduler runs the backups of one node.
 type Scheduler struct {
 	cfg      Config
-	started  time.Time
 	requests chan chan error // from Now
 
 	mu      sync.Mutex
+	started time.Time // or last paused
 	newest  time.Time // of the newest backup; zero if there is none
 	warning string    // about the newest backup
 	failure error     // of the last attempt
@@ -63,6 +65,9 @@ type Scheduler struct {
 
 // New returns a Scheduler that has not yet looked at the backup folder.
 func New(cfg Config) *Scheduler {
+	if cfg.Paused == nil {
+		cfg.Paused = func() bool { return false }
+	}
 	return &Scheduler{cfg: cfg, started: time.Now(), requests: make(chan chan error)}
 }
 
@@ -73,6 +78,12 @@ func (s *Scheduler) Run(ctx context.Context) {
 	var due time.Time
 	for s.serveRequests(ctx, checkEvery) {
 		now := time.Now()
+		if s.cfg.Paused() {
+			s.mu.Lock()
+			s.started, s.failure, due = now, nil, time.Time{}
+			s.mu.Unlock()
+			continue
+		}
 		if now.Before(due) && due.Sub(now) <= 25*time.Hour { // a longer wait means that the clock was set back
 			continue
 		}
@@ -172,6 +183,9 @@ func (s *Scheduler) Newest() time.Time {
 // Problem returns the text of the backup alarm, or "" if backups are working. It does not access
 // the backup folder, because that could hang.
 func (s *Scheduler) Problem() string {
+	if s.cfg.Paused() {
+		return ""
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// A backup that a stopped node missed is overdue only once its attempt has failed or hangs.

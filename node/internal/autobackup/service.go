@@ -26,6 +26,7 @@ type Settings struct {
 	Daily, Weekly, Monthly int
 	Archived               bool
 	Inputs                 func() (passphrase string, files []backup.File, err error)
+	DefaultFolder          bool
 }
 
 const methodBackups rpc.Method[rpc.None, []fax.Backup] = "backups"
@@ -42,8 +43,9 @@ type Service struct {
 // running is a schedule in force.
 type running struct {
 	*Scheduler
-	series *backup.Series
-	digest string // of its settings
+	settings *Settings
+	series   *backup.Series
+	digest   string // of its settings
 }
 
 // Scheduler returns the running scheduler if its settings have the given digest, and otherwise nil.
@@ -54,8 +56,9 @@ func (s *Service) Scheduler(digest string) *Scheduler {
 	return nil
 }
 
-// ServeList lets List at other nodes include this node's backups.
-func (s *Service) ServeList() {
+// Serve lets List and Warnings at other nodes include this node.
+func (s *Service) Serve() {
+	methodRole.Handle(s.Cluster, s.serveRole)
 	methodBackups.Handle(s.Cluster, func(context.Context, string, rpc.None) ([]fax.Backup, error) {
 		if r := s.current.Load(); r != nil {
 			return r.series.List()
@@ -94,11 +97,12 @@ func (s *Service) Start(ctx context.Context, b *Settings, digest string, tasks *
 		Schedule: Schedule{Hour: b.Hour, Hours: b.Hours},
 		Existing: series.Times,
 		Warning:  series.Warning,
+		Paused:   func() bool { return s.Exempt(b) },
 		Log:      s.Log,
 		Make:     func(ctx context.Context, now time.Time) (string, error) { return s.backUp(ctx, b, series, now) },
 	})
 	s.Conditions.Watch(fax.AlarmBackup, "", r.Problem)
-	s.current.Store(&running{r, series, digest})
+	s.current.Store(&running{r, b, series, digest})
 	tasks.Go(func() { r.Run(ctx) })
 }
 

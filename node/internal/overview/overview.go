@@ -25,6 +25,7 @@ type Overview struct {
 	Cluster   *cluster.Cluster
 	Monitor   *monitor.Monitor
 	Trunks    func() ([]trunkstate.Trunk, error)
+	Backups   func(context.Context) (warnings []string)
 	FileRules func() policy.Rules // returns the rules in this node's settings files
 }
 
@@ -50,14 +51,16 @@ var reportedKinds = []fax.AlarmKind{fax.AlarmNode, fax.AlarmLine, fax.AlarmQuoru
 var faultsUnknown = fax.DeclareMessage("faults-unknown", "cannot check node %s for faults")
 
 // faultWarnings returns the current faults of the live nodes, without waiting for the alarm delay,
-// and the gaps in their settings. It omits reportedKinds and the faults of the given alarms.
+// and the gaps in their settings and backups. It omits reportedKinds and the faults of the given alarms.
 func (o *Overview) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings []string) {
 	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
 	var calls sync.WaitGroup
+	var backups []string
 	calls.Go(func() { warnings = o.SettingsGaps(ctx) })
+	calls.Go(func() { backups = o.Backups(ctx) })
 	missing := o.Monitor.SurveyNodes(ctx, &survey, o.Cluster.OtherLiveNodes()) // the report names the nodes that are down
 	calls.Wait()
-	warnings = append(warnings, missingWarnings(faultsUnknown, missing)...)
+	warnings = slices.Concat(warnings, backups, missingWarnings(faultsUnknown, missing))
 	survey.MergeCauses(except)
 	for _, a := range except {
 		delete(survey.Faults, a.AlarmSource)

@@ -80,7 +80,7 @@ func New(cfg Config) *Service {
 	s := &Service{cfg}
 	trunks.MethodTest.Handle(cfg.Cluster, cfg.Trunks.ServeTest)
 	MethodTest.Handle(cfg.Cluster, func(ctx context.Context, _ string, t fax.SettingsTest) (fax.SettingsTestResult, error) {
-		return s.runTrial(ctx, trialRequest{SettingsTest: t}), nil
+		return s.runTrial(ctx, trialRequest{SettingsTest: t, only: true}), nil
 	})
 	methodTry.Handle(cfg.Cluster, func(ctx context.Context, _ string, q trialRequest) (fax.SettingsTestResult, error) {
 		return s.runTrial(ctx, q), nil
@@ -177,6 +177,8 @@ type trialRequest struct {
 	// Passive sends no mail, registers no trunk and writes no backup. A node that does not use the
 	// topic returns no steps.
 	Passive bool `json:"passive,omitempty"`
+
+	only bool // no other node is asked
 }
 
 func (q trialRequest) unsaved() bool { return len(q.Values) > 0 }

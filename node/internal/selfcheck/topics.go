@@ -115,6 +115,12 @@ func (t *trial) oidc(ctx context.Context) {
 }
 
 func (t *trial) backup(ctx context.Context) {
+	if t.Backups.Exempt(t.cfg.Backups) {
+		if t.only { // otherwise a main server makes the test
+			t.add(fax.StepWarning, fmt.Sprintf("node %s is at a branch, and makes no backups unless faxmeshd backup-folder gives it a folder", t.Cluster.Name()))
+		}
+		return
+	}
 	if t.cfg.Backups == nil {
 		t.lacks("passphrase for backups", "PASSPHRASE")
 		return

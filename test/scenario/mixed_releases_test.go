@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +18,118 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
+
+// previousRelease returns the faxmeshd of the previous release, or skips the test.
+func previousRelease(t *testing.T) string {
+	ground.Long(t)
+	program := os.Getenv("FAXMESH_PREVIOUS")
+	if program == "" {
+		t.Skip("needs FAXMESH_PREVIOUS, the faxmeshd of the previous release")
+	}
+	return program
+}
+
+// TestNonVotersUpgradeTogether upgrades a stand-by and two followers at the same time, during their
+// calls. They have all the sending lines. The voters must refuse nothing, and every page must arrive once.
+func TestNonVotersUpgradeTogether(t *testing.T) {
+	t.Parallel()
+	previous, l := previousRelease(t), newLab(t)
+	l.env = []string{"NCFX_TELEPHONE_CALLOWNNUMBERS=1", "NCFX_WEB_PORT=0", "NCFX_READING_TESSERACT=off"}
+	l.exchange(t, lineSpeed, "--block", "040=0400,0401,0402")
+	r := &rollingFixture{lab: l}
+	for i, name := range []string{"north", "south", "west"} {
+		r.add(t, previous, name, []string{fmt.Sprint("040", i)}, "NCFX_LINE1_USE=RECEIVE", "NCFX_LINE1_STATIONID=0400")
+	}
+	r.awaitRoles(t, "leader", "voter", "voter")
+	r.redialSoon(t)
+	mayVote := []string{"NCFX_NODE_VOTE=1", "NCFX_NODE_VOTE=0", "NCFX_NODE_VOTE=0"}
+	for i, name := range []string{"ashby", "bray", "cole"} {
+		r.add(t, previous, name, []string{fmt.Sprint("030", i)}, mayVote[i])
+	}
+	voters, others := r.nodes[:3], r.nodes[3:]
+	r.awaitRoles(t, "leader", "voter", "voter", "stand-by", "follower", "follower")
+
+	var load quorumTraffic
+	endLoad, text := load.start(t, voters[1].login(t, "admin", adminPassword)), letter()
+	submitAt := func(nodes []*node) {
+		for i, n := range nodes {
+			order := fax.Order{Number: fmt.Sprint("040", i), Title: "letter.txt", Key: fmt.Sprint("letter-", len(r.jobs))}
+			j := must(n.login(t, "admin", adminPassword).Submit(t.Context(), order, bytes.NewReader(text), int64(len(text)), nil))(t)
+			r.jobs = append(r.jobs, j.ID)
+		}
+	}
+	submitAt(others)
+	others[0].proc.output.await(t, 0, " page=1 ", sendTimeout)
+	log := stopTogether(t, others...)
+	if cutCall(log) || !strings.Contains(log, "waiting for the calls in progress") {
+		t.Errorf("want stops that wait for calls, and cut none:\n%s", log)
+	}
+	submitAt(voters)
+	load.await(t)
+	for i, n := range others {
+		n.launch(t, filepath.Join(binDir, "faxmeshd"), mayVote[i])
+	}
+	for _, n := range others {
+		n.awaitReady(t)
+	}
+	load.await(t)
+	endLoad()
+
+	// On a busy machine, a call may miss a modem timer. Its retry repeats the unconfirmed page.
+	repeated, broken := r.expectAllDelivered(t), -len(r.jobs)
+	admin := voters[0].login(t, "admin", adminPassword)
+	for _, id := range r.jobs {
+		broken += must(admin.Job(t.Context(), id))(t).Last.Number
+	}
+	if repeated > broken {
+		t.Errorf("%d pages arrived twice, after %d broken calls", repeated, broken)
+	}
+	r.awaitRoles(t, "leader", "voter", "voter", "stand-by", "follower", "follower")
+	r.expectSameState(t)
+}
+
+// TestVotePassesBetweenReleases stops the only voter of two servers: first one of the previous release
+// beside an upgraded stand-by, and then the reverse. The stand-by must refuse nothing.
+func TestVotePassesBetweenReleases(t *testing.T) {
+	t.Parallel()
+	previous, r := previousRelease(t), &rollingFixture{lab: newLab(t)}
+	old, upgraded := r.add(t, previous, "north", nil), r.add(t, previous, "south", nil)
+	upgraded.proc.stop(t)
+	upgraded.run(t)
+	var load quorumTraffic
+	pass := func(voter, standby *node) {
+		r.lab.awaitStandby(t)
+		admin := standby.login(t, "admin", adminPassword)
+		votes := func(s fax.NodeStatus) bool { return s.Node.Name == standby.name && s.Voter }
+		if slices.ContainsFunc(must(admin.Cluster(t.Context()))(t), votes) {
+			t.Fatalf("%s votes before %s stops", standby.name, voter.name)
+		}
+		defer load.start(t, admin)()
+		load.await(t)
+		voter.proc.stop(t)
+		load.await(t)
+	}
+	pass(old, upgraded)
+	old.launch(t, previous)
+	old.awaitReady(t)
+	pass(upgraded, old)
+}
+
+// awaitRoles waits until all nodes are up and have these roles, in any order.
+func (r *rollingFixture) awaitRoles(t *testing.T, want ...string) {
+	admin := r.nodes[0].login(t, "admin", adminPassword)
+	slices.Sort(want)
+	waitUntil(t, fmt.Sprint("the roles are ", want), readyTimeout, func() bool {
+		var roles []string
+		for _, s := range must(admin.Cluster(t.Context()))(t) {
+			if s.Alive {
+				roles = append(roles, s.Role)
+			}
+		}
+		slices.Sort(roles)
+		return slices.Equal(roles, want)
+	})
+}
 
 // officeWork administers, faxes a mail and triages a received fax through n.
 func (r *rollingFixture) officeWork(t *testing.T, n *node) {

@@ -42,7 +42,7 @@ func TestRollingRestart(t *testing.T) {
 	waited := 0
 	for i, n := range r.nodes {
 		log := r.restart(t, i)
-		if strings.Contains(log, "status=aborted") || strings.Contains(log, "cannot report the call's result") {
+		if cutCall(log) {
 			t.Errorf("%s cut a call or did not report its end:\n%s", n.name, log)
 		}
 		waited += strings.Count(log, "waiting for the calls in progress")
@@ -146,21 +146,23 @@ func TestSecondSignalHangsUp(t *testing.T) {
 	}
 }
 
-// rollingFixture is a cluster of three nodes that send faxes to each other.
+// rollingFixture is a cluster whose nodes send faxes to each other.
 type rollingFixture struct {
+	lab    *lab
 	nodes  []*node
 	jobs   []string
 	peers  *gatewayPeers
 	clerks int
 }
 
-// newRollingFixture creates and starts the cluster with the given program, or with the
+// newRollingFixture creates and starts three nodes with the given program, or with the
 // current one if program is empty. Each node has a line to send and a line to receive.
 func newRollingFixture(t *testing.T, program string) *rollingFixture {
 	if program == "" {
 		program = filepath.Join(binDir, "faxmeshd")
 	}
-	l, r := newLab(t), &rollingFixture{}
+	l := newLab(t)
+	r := &rollingFixture{lab: l}
 	r.peers = startPeers(t, l, "")
 	l.env = append(l.env, "NCFX_TELEPHONE_CALLOWNNUMBERS=1", "NCFX_WEB_PORT=0", "NCFX_LINE1_USE=SEND", "NCFX_LINE2_USE=RECEIVE",
 		"NCFX_MAIL_PORT=0", "NCFX_READING_TESSERACT=off")
@@ -169,21 +171,42 @@ func newRollingFixture(t *testing.T, program string) *rollingFixture {
 	// A fax whose call broke off is held if another station answers the retry.
 	l.env = append(l.env, "NCFX_LINE2_STATIONID=0400")
 	for i, name := range []string{"north", "south", "west"} {
-		n := l.newNode(name, i)
-		args := []string{"init", "--password-file", l.file(t, "admin.pw", []byte(adminPassword+"\n"))}
-		if i > 0 {
-			args = []string{"join", r.nodes[0].clusterAddr}
-		}
-		setup := exec.Command(program, slices.Concat(args, []string{"--token-file", "token"}, n.flags([]string{fmt.Sprint("030", i), fmt.Sprint("040", i)}))...)
-		setup.Dir = l.dir
-		if out, err := setup.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		n.prepare(t)
-		n.proc = startCommand(t, l.dir, l.env, exec.Command(program, "run", "--data", name))
-		n.proc.output.await(t, 0, "ready: "+name+" serves", readyTimeout)
-		r.nodes = append(r.nodes, n)
+		r.add(t, program, name, []string{fmt.Sprint("030", i), fmt.Sprint("040", i)})
 	}
+	r.redialSoon(t)
+	return r
+}
+
+// add sets up a node with program, and starts it. The first node creates the cluster.
+func (r *rollingFixture) add(t *testing.T, program, name string, numbers []string, env ...string) *node {
+	n := r.lab.newNode(name, len(r.nodes))
+	args := []string{"init", "--password-file", r.lab.file(t, "admin.pw", []byte(adminPassword+"\n"))}
+	if len(r.nodes) > 0 {
+		args = []string{"join", r.nodes[0].clusterAddr}
+	}
+	setup := exec.Command(program, slices.Concat(args, []string{"--token-file", "token"}, n.flags(numbers))...)
+	setup.Dir = r.lab.dir
+	if out, err := setup.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	n.prepare(t)
+	n.launch(t, program, env...)
+	n.awaitReady(t)
+	r.nodes = append(r.nodes, n)
+	return n
+}
+
+// launch starts the node with program, and does not wait for it.
+func (n *node) launch(t *testing.T, program string, env ...string) {
+	n.proc = startCommand(t, n.lab.dir, slices.Concat(n.lab.env, env), exec.Command(program, "run", "--data", n.name))
+}
+
+func (n *node) awaitReady(t *testing.T) {
+	n.proc.output.await(t, 0, "ready: "+n.name+" serves", readyTimeout)
+}
+
+// redialSoon makes the cluster repeat a broken call soon, without asking the sender.
+func (r *rollingFixture) redialSoon(t *testing.T) {
 	admin := r.nodes[0].login(t, "admin", adminPassword)
 	for name, value := range map[string]string{
 		"may-have-arrived":  "again", // a busy machine may lose the confirmation of a last page
@@ -194,7 +217,6 @@ func newRollingFixture(t *testing.T, program string) *rollingFixture {
 			t.Fatal(err)
 		}
 	}
-	return r
 }
 
 // restart submits a fax for each node. Once the node with the given index has handled a first
@@ -210,24 +232,42 @@ func (r *rollingFixture) restart(t *testing.T, index int) string {
 		r.jobs = append(r.jobs, j.ID)
 	}
 	n.proc.output.await(t, mark, " page=1 ", sendTimeout)
-	stopped, mark := n.proc, n.proc.output.mark()
-	if err := stopped.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	select {
-	case <-stopped.ended:
-	case <-time.After(sendTimeout):
-		t.Fatalf("%s does not stop", n.name)
-	}
-	if status := stopped.cmd.ProcessState.ExitCode(); status != 0 {
-		t.Errorf("%s exits with status %d", n.name, status)
-	}
+	log := stopTogether(t, n)
 	n.run(t)
-	return stopped.output.String()[mark:]
+	return log
 }
 
-// expectAllDelivered waits until every fax is sent and its pages are in the inbox.
-func (r *rollingFixture) expectAllDelivered(t *testing.T) {
+// stopTogether signals all nodes, and then waits for their calls to end. It returns the logs of the stops.
+func stopTogether(t *testing.T, nodes ...*node) (log string) {
+	var marks []int
+	for _, n := range nodes {
+		marks = append(marks, n.proc.output.mark())
+		if err := n.proc.cmd.Process.Signal(syscall.SIGTERM); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, n := range nodes {
+		select {
+		case <-n.proc.ended:
+		case <-time.After(sendTimeout):
+			t.Fatalf("%s does not stop", n.name)
+		}
+		if status := n.proc.cmd.ProcessState.ExitCode(); status != 0 {
+			t.Errorf("%s exits with status %d", n.name, status)
+		}
+		log += n.proc.output.String()[marks[i]:]
+	}
+	return log
+}
+
+// cutCall reports whether the log of a stop shows a call that was cut, or whose end was not reported.
+func cutCall(log string) bool {
+	return strings.Contains(log, "status=aborted") || strings.Contains(log, "cannot report the call's result")
+}
+
+// expectAllDelivered waits until every fax is sent and its pages are in the inbox. It returns the
+// number of surplus pages there.
+func (r *rollingFixture) expectAllDelivered(t *testing.T) (repeated int) {
 	client, sent := r.nodes[0].login(t, "admin", adminPassword), 0
 	for _, id := range r.jobs {
 		var j fax.Job
@@ -250,4 +290,5 @@ func (r *rollingFixture) expectAllDelivered(t *testing.T) {
 		return received >= sent
 	})
 	t.Logf("%d faxes with %d pages sent; %d pages received", len(r.jobs), sent, received)
+	return received - sent
 }

@@ -81,7 +81,13 @@ func (g *Guard) Admit(ctx context.Context, name string) error {
 // lacks reports whether a peer has applied entries that this node, which leads or has lost its log,
 // does not have. If so, the peer becomes suspect.
 func (g *Guard) lacks(ctx context.Context, name string, p position.Position) (bool, error) {
-	behind := func() bool { applied, _ := g.Ledger.Applied(); return applied < p.Index }
+	// A vote that moves and returns changes the log but not the ledger. The peer has then passed those
+	// indexes, and would skip the commands that this node stored under them.
+	behind := func() bool {
+		applied, _ := g.Ledger.Applied()
+		logged, _ := g.Raft.Logged()
+		return applied < p.Index || applied == p.Index && logged < p.Logged && g.Raft.Opened().Before(p.Before)
+	}
 	if behind() && !g.Raft.LostLog() { // the entries may be in the log
 		for g.sole() && !g.Raft.IsLeader() && pause.For(ctx, electionPoll) == nil {
 		}

@@ -130,10 +130,10 @@ type Cluster struct {
 	transports
 	peerState
 	services
-	changes  notifier
-	noInodes atomic.Bool // see watchInodes
-	stopping atomic.Bool // see PassVote
-	life     lifetime
+	changes   notifier
+	noInodes  atomic.Bool // see watchDisk
+	departure departure
+	life      lifetime
 }
 
 // stores holds this node's on-disk state.

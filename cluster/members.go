@@ -34,6 +34,7 @@ func (c *Cluster) Members() []members.Status {
 			Running:   n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
 			Congested: c.reach.Of(n.Name).Congested(),
 			Resting:   c.Resting(n.Name),
+			Departing: c.table.Departing(n.Name),
 			Branch:    branches[n.Name],
 			Voter:     votes,
 			Standby:   known && !votes,

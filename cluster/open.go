@@ -34,13 +34,13 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/propose"
 	"github.com/faxmesh/faxmesh/cluster/repair"
 	"github.com/faxmesh/faxmesh/cluster/report"
-	"github.com/faxmesh/faxmesh/cluster/voting"
 )
 
 // open starts the node from its files without attempting any repair.
 func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err error) {
 	c := &Cluster{opt: opt, id: id, peerState: peerState{seen: report.Contacts{Opened: time.Now()}}}
 	c.history = history.New()
+	c.departure.wake = make(chan struct{}, 1)
 	c.reach = reach.New(id.Name, c.setAlive)
 	dir := opt.Node().Own()
 	c.life.ctx, c.life.cancel = context.WithCancel(context.Background())
@@ -65,18 +65,8 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	c.registerHandlers()
 	for _, part := range []func(context.Context){
 		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run, c.measureLink,
-		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchInodes, c.ledger.PreloadSearch,
-		voting.Config{
-			Name:    id.Name,
-			Raft:    c.raft,
-			Status:  c.Members,
-			Mesh:    c.Mesh,
-			Others:  c.table.Others,
-			Ask:     c.positions.Ask,
-			Resting: c.Resting,
-			Paused:  c.stopping.Load,
-			Logger:  opt.Logger,
-		}.Run,
+		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchDisk, c.ledger.PreloadSearch,
+		c.voting().Run,
 	} {
 		c.life.work.Go(func() { part(c.life.ctx) })
 	}
@@ -160,7 +150,8 @@ func (c *Cluster) openStores(dir string) (err error) {
 		Observe:    c.observe,
 		RolledBack: c.history.RolledBack,
 		SoleSince:  c.history.SoleSince,
-		Stopping:   c.stopping.Load,
+		Stopping:   c.departure.announced.Load,
+		Offers:     c.departure.offers.Load,
 		Routes:     func() members.Routes { return c.Mesh()[c.id.Name] },
 		Slack:      c.reach.Slack,
 		Doubts:     func() bool { return c.history.Doubt().Scope >= history.Reverted },

@@ -1,12 +1,14 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
+	"github.com/faxmesh/faxmesh/cluster/documents"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/position"
@@ -39,13 +41,23 @@ func (c *Cluster) Health() position.Health {
 	return position.Health{Strain: c.raft.Strain(), NoInodes: c.noInodes.Load(), AtOneSite: c.documents.AtOneSite(), Owed: c.documents.Owed()}
 }
 
-// inodeInterval is the time between checks for free inodes.
-const inodeInterval = time.Second
+// diskInterval is the time between checks for free inodes and free space.
+const diskInterval = time.Second
 
-// watchInodes polls the file system until ctx is done. Health must not query it directly,
+// watchDisk polls the file system until ctx is done. Health must not query it directly,
 // because the query blocks on a stalled network disk.
-func (c *Cluster) watchInodes(ctx context.Context) {
-	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = inodeInterval {
+//
+// A node departs while its Raft log can still grow, because it cannot pass on its vote afterwards.
+// The documents' quota does not endanger the log.
+func (c *Cluster) watchDisk(ctx context.Context) {
+	limits, level := diskspace.Limits{MinFree: cmp.Or(c.opt.Room.MinFree, documents.DefaultMinFree)}, diskspace.Ample
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = diskInterval {
 		c.noInodes.Store(diskspace.NoInodes(c.opt.Dir))
+		free, total, _ := c.raft.Space() // a total of 0 counts as ample
+		was := level
+		level = limits.Next(was, diskspace.Usage{Free: int64(free), Total: int64(total)})
+		if level != was {
+			c.setDeparting(&c.departure.lowDisk, level == diskspace.Full)
+		}
 	}
 }

@@ -27,11 +27,12 @@ type DrainOrder struct {
 // DrainLimit returns the current value of Config.DrainLimit.
 func (n *Node) DrainLimit() time.Duration { return n.reloaded.Load().DrainLimit }
 
-// Drain prepares for Close: the node starts and answers no more calls, and reports that it is
-// not ready. Drain returns when the calls in progress have ended, DrainLimit has passed, the
+// Drain prepares for Close: the node starts and answers no more calls, gives up its part in the
+// quorum, and reports that it is not ready. Drain returns when the calls in progress have ended, DrainLimit has passed, the
 // node has failed or ctx is done. Clients are served until Close.
 func (n *Node) Drain(ctx context.Context) {
 	n.stopping.Store(true)
+	n.cluster.AnnounceStop() // first, because the machine may be switched off before the calls end
 	ctx, cancel := context.WithTimeout(ctx, n.DrainLimit())
 	defer cancel()
 	go func() {

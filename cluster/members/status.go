@@ -13,6 +13,7 @@ type Status struct {
 	Running   bool // gossip shows that it runs, even if this node cannot reach it
 	Congested bool // it is not Alive, because its round trip is too long
 	Resting   bool // its disk is full or stalled
+	Departing bool // it is stopping, or its disk is nearly full
 	Branch    bool // its site is a branch
 	Voter     bool
 	Standby   bool // a Raft non-voter

@@ -45,6 +45,7 @@ type Config struct {
 	Doubts     func() bool                     // see Position.Doubts
 	SoleSince  func() uint64                   // see Position.SoleSince
 	Stopping   func() bool                     // see Position.Stopping
+	Offers     func() bool                     // see Position.Offers
 	Routes     func() members.Routes           // see Position.Routes
 	Slack      func(node string) time.Duration // extends the timeout for a distant node
 }
@@ -85,7 +86,7 @@ func (x *Exchange) Own() Position {
 	record, _ := x.cfg.Ledger.ActivityMark(0) // zero after an error, which is not compared
 	return Position{Index: index, Chain: hex.EncodeToString(chain[:]), State: x.stateAt(index), Logged: max(logged, index), Term: term, Leader: x.cfg.Leader(), Run: x.history.run, Ring: ring, Trust: trust,
 		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(), Routes: x.cfg.Routes(),
-		SoleSince: x.cfg.SoleSince(), Stopping: x.cfg.Stopping != nil && x.cfg.Stopping(),
+		SoleSince: x.cfg.SoleSince(), Stopping: x.cfg.Stopping != nil && x.cfg.Stopping(), Offers: x.cfg.Offers != nil && x.cfg.Offers(),
 		Record: record, SoleVoter: x.cfg.Raft().SoleVoter(), Started: x.started, RolledBack: x.history.justRolledBack(), Doubts: x.cfg.Doubts != nil && x.cfg.Doubts()}
 }
 

@@ -51,8 +51,10 @@ type Position struct {
 	Routes members.Routes `json:"routes,omitzero"`
 	// SoleSince is the term in which the node became the only voter, or 0. Like Stopping, it is zero from a release before 0.8.
 	SoleSince uint64 `json:"sole_since,omitempty"`
-	// Stopping means that the node is at the end of a planned stop.
+	// Stopping means that the node is departing: it has begun a planned stop, or its disk is nearly full.
 	Stopping bool `json:"stopping,omitempty"`
+	// Offers means that the node leads, and is about to promote a standby. It is false from a release before 0.9.
+	Offers bool `json:"offers,omitempty"`
 
 	Took  time.Duration `json:"-"` // round-trip time
 	Ahead time.Duration `json:"-"` // offset of the node's clock from ours; meaningless without Clock

@@ -2,7 +2,8 @@
 //
 // Next is a pure function of the leader's view of the nodes. It returns one step, which the
 // leader applies before calling it again. There are one, three or five voters, spread
-// across well-connected sites, and no step loses an existing quorum.
+// across well-connected main sites, and no step loses an existing quorum. Each step changes one
+// voter, after the previous step has committed, so successive majorities overlap.
 package voters
 
 import (
@@ -31,6 +32,8 @@ const (
 type Node struct {
 	Name    string
 	Site    string
+	Joined  time.Time
+	Branch  bool // its site is a branch
 	Member  bool // listed in the ledger
 	Barred  bool // configured never to vote
 	Leaving bool // about to be removed
@@ -38,29 +41,42 @@ type Node struct {
 	Known   bool // in the Raft configuration
 	Voter   bool
 	Alive   bool          // the leader can reach it
-	Since   time.Duration // how long it has been up or down
+	Since   time.Duration // how long it has been up, or else down, Resting or Departing
 	Lag     uint64        // entries behind; large if unknown
 
 	Link    connectivity.Link
-	Resting bool // its disk is full or stalled
+	Resting bool // its disk is full or stalled, so it counts as down
 	Slow    bool // its disk or processor is too slow for a leader
 	Apart   bool // it is not connected to a majority of the voters, in both directions
 	Far     bool // it is Apart, or needs a second or more for a round trip to a majority
 	Stays   bool // a leader that has yielded recently, and must not do so again yet
+
+	Departing bool // it is stopping, or its disk is nearly full
+	Failed    bool // it has just failed to take a vote or the leadership
 }
 
 func (s Node) dead() bool { return !s.Alive && s.Since >= deadAfter }
 
-func (s Node) eligible() bool { return s.Member && !s.Barred && !s.Leaving }
+// permitted reports whether the node may vote at all. A branch only borrows a vote.
+func (s Node) permitted() bool { return s.Member && !s.Barred && !s.Leaving }
 
-func (s Node) steady() bool { return s.Alive && s.Since >= steadyLater }
+// eligible reports whether the node may have a standing vote.
+func (s Node) eligible() bool { return s.permitted() && !s.Branch }
 
-func (s Node) candidate() bool { return s.eligible() && s.Alive && !s.Voter }
+// available reports whether the node is up and is expected to remain so.
+func (s Node) available() bool { return s.Alive && !s.Departing }
+
+func (s Node) steady() bool { return s.available() && s.Since >= steadyLater }
+
+// ready reports whether a change can rely on the node at once.
+func (s Node) ready() bool { return s.Lag <= maxLag && !s.Failed }
+
+func (s Node) candidate() bool { return s.eligible() && s.available() && !s.Voter }
 
 // promotable reports whether the node is a standby that has been up for minUptime and can
 // become a voter.
 func (s Node) promotable(minUptime time.Duration) bool {
-	return s.candidate() && s.Known && !s.Apart && s.Since >= minUptime && s.Lag <= maxLag
+	return s.candidate() && s.Known && !s.Apart && s.Since >= minUptime && s.ready()
 }
 
 // Change is one step towards the desired Raft configuration.
@@ -73,7 +89,7 @@ const (
 	Promote         // make a non-voter a voter
 	Demote          // make a voter a non-voter
 	Withdraw        // remove a node from the Raft configuration
-	HandOver        // transfer leadership
+	HandOver        // transfer leadership to any voter; Next returns Lead instead
 	Lead            // transfer leadership to the given voter
 )
 
@@ -95,11 +111,13 @@ func wanted(n int) int {
 
 // Next returns the next Raft configuration change and the node it applies to. It never removes
 // a member; only an administrator does that. A voter that is down is demoted only if a better
-// node replaces it.
+// node replaces it, or if the departure of another would end the quorum.
 func Next(nodes []Node) (Change, string) {
 	p := planOf(nodes)
 	for _, step := range []func(plan) (Change, string){
-		plan.replaceLeader, plan.withdrawGone, plan.promoteLacking, plan.moveLeader, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
+		plan.replaceLeader, plan.withdrawGone,
+		plan.promoteSuccessor, plan.demoteAbsent, plan.relieveLeader, plan.demoteDeparting,
+		plan.promoteLacking, plan.moveLeader, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
 	} {
 		if what, name := step(p); what != Nothing {
 			return what, name
@@ -120,6 +138,11 @@ type plan struct {
 func planOf(nodes []Node) plan {
 	p := plan{nodes: slices.Clone(nodes), votes: map[string]int{}}
 	slices.SortFunc(p.nodes, func(a, b Node) int { return cmp.Compare(a.Name, b.Name) })
+	hasMain := slices.ContainsFunc(p.nodes, Node.eligible)
+	for i, n := range p.nodes {
+		p.nodes[i].Branch = n.Branch && hasMain // some node must vote
+		p.nodes[i].Alive = n.Alive && !n.Resting
+	}
 	able := 0
 	for _, n := range p.nodes {
 		if n.Voter && n.eligible() {
@@ -158,18 +181,20 @@ func (p plan) where(is func(Node) bool) (found []Node) {
 	return found
 }
 
-// safe reports whether a majority of the voters other than excludedNode is alive.
+// majority reports whether is holds for most of the voters other than excludedNode.
+func (p plan) majority(is func(Node) bool, excludedNode string) bool {
+	voters := p.where(func(n Node) bool { return n.Voter && n.Name != excludedNode })
+	all := len(voters)
+	return 2*len(slices.DeleteFunc(voters, is)) < all
+}
+
+// safe reports whether the voters other than excludedNode have a quorum. If the present one
+// survives the departures, theirs must too.
 func (p plan) safe(excludedNode string) bool {
-	alive, all := 0, 0
-	for _, n := range p.nodes {
-		if n.Voter && n.Name != excludedNode {
-			all++
-			if n.Alive {
-				alive++
-			}
-		}
+	if p.survives() {
+		return p.majority(Node.available, excludedNode)
 	}
-	return alive > all/2
+	return p.majority(func(n Node) bool { return n.Alive }, excludedNode)
 }
 
 // withdrawGone removes former members from the Raft configuration.
@@ -196,57 +221,79 @@ func (p plan) promoteLacking() (Change, string) {
 // may still arrive, so no election starts. The successor need not be Alive: it has reported its Lag on an open connection.
 func (p plan) replaceLeader() (Change, string) {
 	fit := p.where(func(n Node) bool { return n.Voter && n.eligible() && !n.Apart && !n.Resting && n.Lag <= maxLag })
-	best, ok := cheapest(fit, func(n Node) []int { return []int{oneIf(n.Far), oneIf(n.Slow), n.Link.Grade} })
+	best, ok := cheapest(fit, func(n Node) []int { return []int{oneIf(n.Far), oneIf(n.Departing), oneIf(n.Slow), n.Link.Grade} })
 	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && (n.Apart || n.Far && !best.Far) }) {
 		return Lead, best.Name
 	}
 	return Nothing, ""
 }
 
-// moveLeader passes the leadership to a better-connected voter.
+// moveLeader passes the leadership to a better-connected voter, or to the home of a single vote.
 func (p plan) moveLeader() (Change, string) {
 	fit := p.where(func(n Node) bool {
-		return n.Voter && n.eligible() && n.steady() && !n.Far && !n.Resting && !n.Slow && n.Lag <= maxLag
+		return n.Voter && n.eligible() && n.steady() && !n.Far && !n.Slow && n.ready()
 	})
-	best, ok := cheapest(fit, func(n Node) []int { return []int{n.Link.Grade} })
-	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.yieldsTo(best) }) {
+	best, ok := cheapest(fit, p.leaderCost)
+	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && p.yields(n, best) }) {
 		return Lead, best.Name
 	}
 	return Nothing, ""
 }
 
-func (s Node) yieldsTo(n Node) bool { return !s.Stays && !n.Slow && n.Link.Grade < s.Link.Grade }
+// yields reports whether the leader should make way for n.
+func (p plan) yields(leader, n Node) bool {
+	return !leader.Stays && !n.Slow && !n.Far && slices.Compare(p.leaderCost(n), p.leaderCost(leader)) < 0
+}
 
-// demoteSurplus demotes surplus voters: first ineligible ones, then those that are down,
-// then those with the highest voterCost. The leader goes last, and transfers
+func (p plan) leaderCost(n Node) []int { return []int{n.Link.Grade, p.homeRank(n)} }
+
+// homeRank orders equally connected nodes for a single vote, whose home is the oldest. With more
+// voters, all nodes are equal.
+func (p plan) homeRank(n Node) int {
+	if p.want > 1 {
+		return 0
+	}
+	return len(p.where(func(o Node) bool { return o.Joined.Before(n.Joined) }))
+}
+
+// demoteSurplus demotes surplus voters: first ineligible ones, then those that are down or
+// departing, then those with the highest voterCost. The leader goes last, and transfers
 // leadership first.
 func (p plan) demoteSurplus() (Change, string) {
 	surplus := slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Voter && n.Member && !n.eligible() })
 	if p.voters < 1 || !surplus && p.voters <= p.want {
 		return Nothing, ""
 	}
-	if surplus && p.vacancies() > 0 && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.candidate() && n.Link.Thin() && !n.Resting }) {
+	if surplus && p.vacancies() > 0 && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.candidate() && n.Link.Thin() }) {
 		return Nothing, "" // the successor was no standby, and must fetch the log first
 	}
+	demotable := func(n Node) bool {
+		return n.Voter && n.Member && (!n.eligible() || p.voters > p.want) && p.safe(n.Name)
+	}
 	var worst Node
-	for _, n := range p.nodes {
-		if n.Voter && n.Member && !(surplus && n.eligible()) && (worst.Name == "" || p.worse(n, worst)) {
+	for _, n := range p.where(demotable) {
+		if worst.Name == "" || p.worse(n, worst) {
 			worst = n
 		}
 	}
-	switch {
-	case worst.Name == "" || !p.safe(worst.Name):
-		return Nothing, ""
-	case worst.Leader && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Voter && n.eligible() && n.Alive && !n.Leader }):
-		return HandOver, worst.Name
-	case worst.Leader:
+	if worst.Name == "" {
 		return Nothing, ""
 	}
-	return Demote, worst.Name
+	if !worst.Leader {
+		return Demote, worst.Name
+	}
+	heirs := p.where(func(n Node) bool { return n.Voter && n.eligible() && n.Alive && !n.Leader && n.ready() })
+	if n, ok := cheapest(heirs, p.heirCost); ok {
+		return Lead, n.Name
+	}
+	return Nothing, ""
 }
 
 // worse reports whether a should be demoted before b.
 func (p plan) worse(a, b Node) bool {
+	if a.eligible() != b.eligible() {
+		return b.eligible()
+	}
 	if a.Leader != b.Leader {
 		return b.Leader
 	}
@@ -255,6 +302,9 @@ func (p plan) worse(a, b Node) bool {
 	}
 	if !a.Alive && a.Since != b.Since {
 		return a.Since > b.Since
+	}
+	if a.Departing != b.Departing {
+		return a.Departing
 	}
 	return slices.Compare(p.voterCost(a), p.voterCost(b)) > 0
 }
@@ -277,8 +327,8 @@ func (p plan) improves(n Node) bool {
 	if slices.ContainsFunc(p.nodes, func(v Node) bool { return v.Voter && !v.Alive }) {
 		return slices.ContainsFunc(p.nodes, func(v Node) bool { return v.Voter && v.dead() })
 	}
-	return !n.Resting && slices.ContainsFunc(p.nodes, func(v Node) bool {
-		return v.Voter && v.eligible() && (!v.Leader || v.yieldsTo(n)) && slices.Compare(p.costInPlaceOf(n, v), p.voterCost(v)) < 0
+	return slices.ContainsFunc(p.nodes, func(v Node) bool {
+		return v.Voter && v.eligible() && (!v.Leader || p.yields(v, n)) && slices.Compare(p.costInPlaceOf(n, v), p.voterCost(v)) < 0
 	})
 }
 
@@ -286,10 +336,10 @@ func (p plan) improves(n Node) bool {
 func (p plan) voterCost(n Node) []int { return p.costInPlaceOf(n, n) }
 
 // costInPlaceOf ranks n as a voter if old has no vote. Most important is that the quorum survives
-// the loss of any site, then the link, and then an even spread over the sites.
+// the loss of any site, then the link, then an even spread over the sites, and then the home.
 func (p plan) costInPlaceOf(n, old Node) []int {
 	beside := p.votes[n.Site] - oneIf(old.Voter && old.eligible() && old.Site == n.Site)
-	return []int{max(beside+1-p.want/2, 0), n.Link.Grade, beside}
+	return []int{max(beside+1-p.want/2, 0), n.Link.Grade, beside, p.homeRank(n)}
 }
 
 // cheapest returns the first node with the lowest cost, in lexicographic order.

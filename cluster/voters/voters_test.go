@@ -12,8 +12,9 @@ import (
 
 // nodesOf parses node descriptions of the form "name@site flags". Flags: v voter, f
 // standby, x long down, o just down, n just up, s lagging, b barred, l leaving, g gone from
-// the ledger, u not in Raft, t thin link, w slow machine, y has yielded. The first node is the
-// leader.
+// the ledger, u not in Raft, t thin link, w slow machine, y has yielded, B branch, D departing,
+// F far, R resting, X has just failed. The first node is the leader. Names in capitals joined in
+// alphabetical order; the others are equally old.
 func nodesOf(text string) (nodes []Node) {
 	for i, word := range strings.Split(text, " ") {
 		id, flags, _ := strings.Cut(word, ":")
@@ -25,6 +26,8 @@ func nodesOf(text string) (nodes []Node) {
 			n.Since = time.Second
 		}
 		n.Link.Rate, n.Link.Grade, n.Slow, n.Stays = 1e7, oneIf(has("t")), has("w"), has("y")
+		n.Branch, n.Departing, n.Far, n.Resting, n.Failed = has("B"), has("D"), has("F"), has("R"), has("X")
+		n.Joined = time.Unix(int64(min(name[0], 'a')), 0)
 		if has("s") {
 			n.Lag = maxLag + 1
 		}
@@ -62,25 +65,55 @@ func TestVoterDecisions(t *testing.T) {
 		{"a node that leaves is replaced first", "a:v b:vl c:v d:f", "promote d"},
 		{"then loses its vote", "a:v b:vl c:v d:v", "demote b"},
 		{"the only voter leaves: the other gets the vote", "a:vl b:f", "promote b"},
-		{"and the lead", "a:vl b:v", "hand over a"},
+		{"and the lead", "a:vl b:v", "lead b"},
 		{"and takes its vote", "b:v a:vl", "demote a"},
 		{"the last node cannot go", "a:vl", "nothing"},
 		{"the third stand-by goes by the feed", "a:v b:v c:v d:v e:v f:f g:f h:u", "nothing"},
 		{"a dead stand-by makes room", "a:v b:v c:v d:v e:v f:fx g:f h:u", "withdraw f"},
 		{"and its place is taken", "a:v b:v c:v d:v e:v g:f h:u", "follow h"},
 		{"stand-bys are of other sites if they can be", "a@x:v b@x:v c@x:v d@x:v e@x:v f@x:f g@x:f h@y:u", "withdraw f"},
-		{"a branch yields the leadership", "a:vt b:vt c:v", "lead c"},
+		{"a thin link yields the leadership", "a:vt b:vt c:v", "lead c"},
 		{"not to a node that is new or behind", "a:vt b:vn c:vs", "nothing"},
 		{"not to a slow machine", "a:vt b:vt c:vw", "nothing"},
 		{"not twice in a row", "a:vty b:vt c:v", "nothing"},
-		{"a branch yields its vote", "a@x:v b@y:v c@z:vt d@w:f", "promote d"},
+		{"a thin link yields its vote", "a@x:v b@y:v c@z:vt d@w:f", "promote d"},
 		{"not if a site would get the majority", "a@x:v b@y:v c@z:vt d@x:f", "nothing"},
-		{"a branch does not stand by", "a:v b:v c:v d:ft", "withdraw d"},
+		{"a thin link does not stand by", "a:v b:v c:v d:ft", "withdraw d"},
 		{"it finishes fetching the log", "a:v b:v c:v d:fts", "nothing"},
 		{"it returns if a voter is dead", "a:v b:v c:vx d:ut", "follow d"},
-		{"one branch is enough for that", "a:v b:v c:v d:v e:vx f:fts g:ut", "nothing"},
-		{"a leaver waits for the branch", "a:v b:v c:vl d:fts", "nothing"},
+		{"one of them is enough for that", "a:v b:v c:v d:v e:vx f:fts g:ut", "nothing"},
+		{"a leaver waits for it", "a:v b:v c:vl d:fts", "nothing"},
 		{"two good sites are a quorum", "a@x:v b@y:v c@z:vt d@u:vt e@w:vt", "demote c"},
+
+		{"branches do not count", "A:v B:f x:fB y:uB", "nothing"},
+		{"a new branch loses its vote", "A:v B:v x:vB", "demote x"},
+		{"but a main server replaces it first", "A:v B:v x:vB C:f", "promote C"},
+		{"an absent voter goes first if the quorum needs the branch", "A:v B:vo x:vB", "demote B"},
+		{"a branch stands by beside a single vote", "A:v B:f x:uB", "follow x"},
+		{"not beside three", "A:v B:v C:v x:fB y:uB", "withdraw x"},
+		{"nor after that", "A:v B:v C:v x:uB", "nothing"},
+		{"a branch does not replace a dead voter", "A:v B:v C:vx x:uB", "nothing"},
+		{"a branch makes room for a new main server", "A:v x:fB y:fB B:un", "withdraw x"},
+		{"without a main server, branches vote", "A:vl x:fB", "promote x"},
+
+		{"a single vote returns home", "B:v A:f", "promote A"},
+		{"and the leadership follows", "B:v A:v", "lead A"},
+		{"not to a node that has just come", "B:v A:fn", "nothing"},
+		{"not twice in a row", "B:vy A:f", "nothing"},
+		{"not over a thin link", "B:v A:ft", "nothing"},
+		{"not over a long link", "B:v A:fF", "nothing"},
+		{"not to a full disk", "B:v A:fD", "nothing"},
+		{"three votes have no home", "C:v A:v B:v", "nothing"},
+		{"a borrowed vote returns at once", "x:vBy A:f", "promote A"},
+
+		{"a suspended voter is absent", "A:vD B:v C:vR", "demote C"},
+		{"a successor that fails is skipped", "A:vD B:fX x:fB", "promote x"},
+		{"a failed transfer leaves one voter", "A:vD B:vX", "demote B"},
+		{"nothing shrinks for a voter that is far", "A:vD B:vF C:vo", "nothing"},
+		{"or behind", "A:vD B:vs C:vo", "nothing"},
+		{"or departing too", "A:vD B:vD C:vo", "nothing"},
+		{"a barred node borrows nothing", "A:vD x:fBb", "nothing"},
+		{"no demotion makes the quorum depend on a departing voter", "B:v A:vD x:vB", "demote A"},
 	} {
 		what, name := Next(nodesOf(c.nodes))
 		if got := strings.TrimSpace(fmt.Sprint(what, " ", name)); got != c.want {
@@ -117,36 +150,48 @@ func count(nodes []Node) (voters, known int) {
 	return voters, known
 }
 
-// converge applies changes until there are none left.
-func converge(t *testing.T, nodes []Node) {
+// converge applies changes until there are none left, and returns them.
+func converge(t *testing.T, nodes []Node) (steps []string) {
 	t.Helper()
 	for range 100 {
 		what, name := Next(nodes)
 		if what == Nothing {
-			return
+			return steps
 		}
+		steps = append(steps, fmt.Sprint(what, " ", name))
 		for i := range nodes {
-			if what == Lead {
-				nodes[i].Leader = nodes[i].Name == name
-			} else if nodes[i].Name == name {
-				nodes[i].Known = what != Withdraw
-				nodes[i].Voter = what == Promote || what == HandOver
-				nodes[i].Leader = nodes[i].Leader && what != HandOver
-			}
-		}
-		if what == HandOver {
-			for i := range nodes {
-				if nodes[i].Voter && nodes[i].Alive && nodes[i].eligible() {
-					nodes[i].Leader = true
-					break
-				}
+			switch n := &nodes[i]; {
+			case what == Lead:
+				n.Leader = n.Name == name
+			case n.Name != name:
+			case n.Leader:
+				t.Fatalf("the leader changes its own vote: %v: %+v", steps, nodes)
+			default:
+				n.Known, n.Voter = what != Withdraw, what == Promote
 			}
 		}
 		if voters, known := count(nodes); voters > 6 || known > 8 {
 			t.Fatalf("%v %s: %d voters of %d with the log", what, name, voters, known)
 		}
+		if !hasQuorum(nodes, func(n Node) bool { return n.Alive }) {
+			t.Fatalf("the steps have cost the majority: %v: %+v", steps, nodes)
+		}
 	}
-	t.Fatalf("the steps do not end: %+v", nodes)
+	t.Fatalf("the steps do not end: %v: %+v", steps, nodes)
+	return nil
+}
+
+// hasQuorum reports whether most voters are up.
+func hasQuorum(nodes []Node, up func(Node) bool) bool {
+	balance := 0
+	for _, n := range nodes {
+		if n.Voter && up(n) {
+			balance++
+		} else if n.Voter {
+			balance--
+		}
+	}
+	return balance > 0
 }
 
 // With nodes joining, leaving, failing and recovering in any order, every step preserves a
@@ -167,13 +212,10 @@ func TestVotersUnderChurn(t *testing.T) {
 			case r.IntN(4) == 0:
 				nodes[i].Leaving = true
 			}
-			if !(plan{nodes: nodes}).safe("") {
+			if !hasQuorum(nodes, func(n Node) bool { return n.Alive }) {
 				continue // no leader, no steps
 			}
 			converge(t, nodes)
-			if !(plan{nodes: nodes}).safe("") {
-				t.Fatalf("seed %d: the steps have cost the majority: %+v", seed, nodes)
-			}
 			if voters, _ := count(nodes); voters%2 == 0 && (plan{nodes: nodes}).everyVoterAlive() {
 				t.Fatalf("seed %d: %d voters: %+v", seed, voters, nodes)
 			}

@@ -1,0 +1,83 @@
+package voting
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/voters"
+)
+
+// releaseTimeout limits AwaitRelease. Slow machines and links extend it.
+const releaseTimeout = 10 * time.Second
+
+var (
+	errNoSuccessor = errors.New("too few other nodes are up, near and able to vote")
+	errOwnDisk     = errors.New("this node's disk is full or not responding")
+	errNotReleased = errors.New("no other node has taken over in time")
+)
+
+// AwaitRelease waits until the quorum no longer depends on this node, which must have announced its
+// departure. It changes nothing itself: the leader's Run does. It fails at once if waiting cannot help.
+func (c Config) AwaitRelease(ctx context.Context) error {
+	c = c.withDefaults()
+	var slack time.Duration
+	for _, m := range c.raftPeers() {
+		slack = max(slack, c.slack(m.Name))
+	}
+	ctx, cancel := context.WithTimeout(ctx, releaseTimeout+4*slack)
+	defer cancel()
+	for {
+		outlook := c.outlook(ctx)
+		switch {
+		case outlook == voters.Dispensable:
+			return nil
+		case c.Resting(c.Name):
+			return errOwnDisk
+		case outlook == voters.Indispensable:
+			return errNoSuccessor
+		case pause.For(ctx, pollInterval) != nil:
+			return errNotReleased
+		}
+	}
+}
+
+// raftPeers returns the other members of the Raft group that are up.
+func (c Config) raftPeers() []members.Status {
+	return slices.DeleteFunc(c.Status(), func(m members.Status) bool { return m.Name == c.Name || !m.Alive || !m.Voter && !m.Standby })
+}
+
+// outlook asks the peers for their positions, so that of two nodes that stop together, at least one
+// sees the other's departure.
+func (c Config) outlook(ctx context.Context) voters.Outlook {
+	if !slices.ContainsFunc(c.Status(), func(m members.Status) bool { return m.Name == c.Name && (m.Voter || m.Standby) }) {
+		return voters.Dispensable
+	}
+	peers := c.raftPeers()
+	var names []string
+	for _, m := range peers {
+		names = append(names, m.Name)
+	}
+	positions := c.Ask(ctx, names, positionTimeout)
+	for _, m := range peers {
+		p := positions[m.Name]
+		// In release 0.8, the only voter offers its vote only while it stops.
+		if p.Offers || m.Knows < ledger.Revision9 && p.Stopping && p.SoleVoter == m.Name {
+			return voters.Pending
+		}
+	}
+	nodes := c.nodeStates(positions)
+	if outlook := voters.OutlookOf(nodes, c.Name); outlook != voters.Dispensable {
+		return outlook
+	}
+	// A silent node may have died. The leader acts once it has noticed that.
+	for i, n := range nodes {
+		_, responded := positions[n.Name]
+		nodes[i].Alive = responded || n.Name == c.Name
+	}
+	return min(voters.OutlookOf(nodes, c.Name), voters.Pending)
+}

@@ -122,7 +122,7 @@ type Account struct {
 	Program bool `msgpack:"pg,omitempty" json:"program,omitempty"`
 	// Blocked is set while an administrator has blocked the account. No identity provider changes it.
 	Blocked bool `msgpack:"bl,omitempty" json:"blocked,omitempty"`
-	// TOTP is set if the account has a second factor, and TOTPRequired if a group requires one.
+	// TOTP is set if the account has a second factor, and TOTPRequired if it must have one.
 	TOTP          bool `msgpack:"tf,omitempty" json:"totp,omitempty"`
 	TOTPRequired  bool `msgpack:"tr,omitempty" json:"totp_required,omitempty"`
 	RecoveryCodes int  `msgpack:"tc,omitempty" json:"recovery_codes,omitempty"` // number of unused recovery codes

@@ -22,6 +22,8 @@ type accountRecord struct {
 	TOTP     *TOTP       `msgpack:"f,omitempty"`
 	SignedOn fax.Millis  `msgpack:"so,omitempty"` // see NoteSignOn
 
+	NeedsTOTP bool `msgpack:"nf,omitempty"` // ExpireCredentials has removed the second factor, which must be replaced
+
 	Manages     []owner `msgpack:"hd,omitempty"` // departments; see SetHelpdesk
 	SendsFor    []owner `msgpack:"sf,omitempty"` // departments that limit fax.MaySendForOthers; deleted ones stay listed
 	SignOnLogin string  `msgpack:"sl,omitempty"` // see PrepareLink

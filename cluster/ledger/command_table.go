@@ -203,6 +203,7 @@ var commandTable = [...]*commandType{
 	521: row[PutApplicationToken](quorumOnly, changingAccounts, MaxCommand),
 
 	560: row[PutFilingLookup](quorumOnly, changingDestination, MaxCommand),
+	561: row[ExpireCredentials](quorumOnly, changingCredentials, MaxCommand),
 }
 
 // commandType is a row of commandTable.

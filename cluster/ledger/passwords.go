@@ -45,6 +45,7 @@ type password struct {
 	Set      fax.Millis `msgpack:"s,omitempty"`
 	Must     bool       `msgpack:"m,omitempty"` // must be changed at the next login
 	Previous []string   `msgpack:"p,omitempty"` // PHC strings of earlier passwords, newest first
+	Exposed  bool       `msgpack:"x,omitempty"` // see ExpireCredentials
 }
 
 // setPassword replaces an account's password and keeps up to fax.MaxPrevious earlier
@@ -52,7 +53,7 @@ type password struct {
 func (d *delta) setPassword(r *accountRecord, hash string, mustChange bool, at fax.Millis) {
 	r.Password.Previous = append([]string{r.Hash}, r.Password.Previous...)
 	r.Password.Previous = r.Password.Previous[:min(len(r.Password.Previous), fax.MaxPrevious)]
-	r.Password.Set, r.Password.Must = at, mustChange
+	r.Password.Set, r.Password.Must, r.Password.Exposed = at, mustChange, false
 	r.Hash, r.Account.Epoch = hash, d.index
 }
 

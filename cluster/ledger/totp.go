@@ -119,7 +119,7 @@ func (c DropTOTP) apply(d *delta) (*fax.Job, error) {
 // replaceTOTP stores a second factor and ends the account's sessions. Every valid session of an
 // account with a second factor has therefore presented that factor.
 func (d *delta) replaceTOTP(r *accountRecord, f *TOTP) {
-	r.TOTP, r.Account.Epoch = f, d.index
+	r.TOTP, r.NeedsTOTP, r.Account.Epoch = f, false, d.index
 	for _, s := range d.seats(r.Account.Name) {
 		d.dropSeat(s)
 	}
@@ -174,7 +174,7 @@ func (d *delta) describeTOTP(a *fax.Account, r *accountRecord) {
 	if r.TOTP != nil {
 		a.TOTP, a.RecoveryCodes = true, len(r.TOTP.Recovery)
 	}
-	a.TOTPRequired = d.requiresTOTP(*a)
+	a.TOTPRequired = d.requiresTOTP(*a) || r.NeedsTOTP && !a.From(fax.SourceOIDC)
 }
 
 func (d *delta) requiresTOTP(a fax.Account) bool {

@@ -46,3 +46,15 @@ func (d *Desk) ResetAdministrator(ctx context.Context, r PasswordReset) error {
 	}
 	return err
 }
+
+// PasswordExpiry is a request for new passwords and second factors from everybody.
+type PasswordExpiry struct {
+	RevokeTokens bool   `json:"revoke_tokens"` // also revoke all API tokens and personal printer addresses
+	LocalUser    string `json:"local_user"`    // as in PasswordReset
+}
+
+// ExpirePasswords commits ledger.ExpireCredentials. Like ResetAdministrator, it needs no session.
+func (d *Desk) ExpirePasswords(ctx context.Context, r PasswordExpiry) error {
+	_, err := d.office.Propose(ctx, ledger.ExpireCredentials{Tokens: r.RevokeTokens, By: "local user " + r.LocalUser, Node: d.office.Node, At: access.Now()})
+	return err
+}

@@ -26,6 +26,28 @@ func afterPasswordChange(l fax.Login, err error) error {
 	return fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "the password was changed, but the login failed; log in with the new password"), err)
 }
 
+// hashOwnPassword checks and hashes the password that a user has chosen.
+func (d *Desk) hashOwnPassword(ctx context.Context, account, password string) (string, error) {
+	exposed, err := d.office.Ledger.PasswordExposed(account)
+	if err != nil {
+		return "", err
+	}
+	var rules passwords.Rules = d.office.Ledger
+	if exposed {
+		rules = fullHistory{rules}
+	}
+	return d.hashes.New(ctx, rules, account, password, true)
+}
+
+// fullHistory is a password policy that refuses every password whose hash a stolen ledger holds.
+type fullHistory struct{ passwords.Rules }
+
+func (h fullHistory) PasswordRules() (fax.PasswordRules, error) {
+	rules, err := h.Rules.PasswordRules()
+	rules.Previous = fax.MaxPrevious + 1 // with the current one
+	return rules, err
+}
+
 // changePasswordAtLogin stores the hash of l.New and returns the updated account. The old password
 // and the second factor must already be verified.
 func (d *Desk) changePasswordAtLogin(ctx context.Context, l fax.Login, a fax.Account, hash string) (fax.Account, error) {
@@ -51,7 +73,7 @@ func (d *Desk) checkPasswordExpiry(a fax.Account, noQuorum bool) error {
 		return err
 	case a.Visitor:
 	case a.MustChange:
-		return fax.Errorf(fax.Expired, "the password of %s must be changed before the first login: faxmesh password %s@SERVER", a.Name, a.Name)
+		return fax.Errorf(fax.Expired, "the password of %s must be changed before the next login: faxmesh password %s@SERVER", a.Name, a.Name)
 	case rules.MaxAge > 0 && !noQuorum && time.Since(a.PasswordSet.Time()) > time.Duration(rules.MaxAge)*24*time.Hour:
 		return fax.Errorf(fax.Expired, "the password of %s is older than %d days and must be changed: faxmesh password %s@SERVER", a.Name, rules.MaxAge, a.Name)
 	}

@@ -54,7 +54,7 @@ func (d *Desk) completeLogin(ctx context.Context, l fax.Login, a fax.Account, no
 	use, err := d.verifyCode(ctx, l, a, noQuorum)
 	var hash string
 	if err == nil && l.New != "" { // only after the code, because the check reveals earlier passwords
-		hash, err = d.hashes.New(ctx, d.office.Ledger, a.Name, l.New, true)
+		hash, err = d.hashOwnPassword(ctx, a.Name, l.New)
 	}
 	if err == nil {
 		err = d.consumeCode(ctx, l, use)

@@ -20,7 +20,7 @@ var exempt = map[string]string{
 	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer NoteDelivery PutSetting`,
 	"it is written while the node is stopped": `Recover RecoverWith RevokeTokens`,
 	"it concerns logins, needs a quorum and touches no fax": `SetPassword
-		SetPasswordRules PutPolicy Visit TakeSeat EndTokens RevokeToken
+		SetPasswordRules ExpireCredentials PutPolicy Visit TakeSeat EndTokens RevokeToken
 		SetTOTP DropTOTP TryCode UseCode SetPrinterSecret PutBook DropBook Message`,
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
 	"random stories seldom commit it; see TestModelDeadline":            `Expire`,

@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/exposure"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
 	"github.com/faxmesh/faxmesh/node/internal/support"
@@ -16,13 +17,21 @@ import (
 
 // RPCs for processes with access to the node's data directory.
 const (
-	MethodResetPassword = "reset-password" // takes a desk.PasswordReset
-	MethodTestOIDC      = "test-oidc"      // returns a SignOnDiagnosis
-	MethodSupport       = "support"        // returns a map from file name to content, for a support bundle
+	MethodResetPassword   = "reset-password"   // takes a desk.PasswordReset
+	MethodExpirePasswords = "expire-passwords" // takes a desk.PasswordExpiry
+	MethodSecrets         = "secrets"          // returns a list of fax.SecretName
+	MethodTestOIDC        = "test-oidc"        // returns a SignOnDiagnosis
+	MethodSupport         = "support"          // returns a map from file name to content, for a support bundle
 )
 
 func (n *Node) serveConsole() {
 	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
+	rpc.HandleOwn(n.cluster, MethodExpirePasswords, func(ctx context.Context, r desk.PasswordExpiry) (rpc.None, error) {
+		return rpc.None{}, n.desk.ExpirePasswords(ctx, r)
+	})
+	rpc.HandleOwn(n.cluster, MethodSecrets, func(context.Context, rpc.None) ([]fax.SecretName, error) {
+		return exposure.List(n.cluster.Ledger())
+	})
 	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
 	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) {
 		return signon.DiagnosisOf(n.desk.DiagnoseOIDC(ctx)), nil

@@ -133,3 +133,9 @@ type Shipped struct {
 	Value   string `msgpack:"v" json:"value"`
 	Locked  bool   `msgpack:"l,omitempty" json:"locked,omitempty"` // users cannot choose another value
 }
+
+// SecretName names a secret that every node holds, or all secrets of one kind.
+type SecretName struct {
+	What    *Message `json:"what"`
+	Command string   `json:"command,omitempty"` // changes the secret in faxmesh
+}

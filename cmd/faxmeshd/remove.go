@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
@@ -26,7 +28,9 @@ the quorum needs cannot be removed, even with --force.
 A partitioned server keeps accepting, sending and receiving faxes that the cluster
 does not know of. They stay on its disk and are imported when the machine runs
 "faxmeshd join --fresh". Do not remove a server that will reconnect: it
-synchronizes automatically.`,
+synchronizes automatically.
+
+The secrets that the server knew are listed on standard error.`,
 		Example: `  faxmeshd remove --data /var/lib/faxmesh south`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -52,6 +56,11 @@ including unsent ones. They are imported when its machine joins again:
   faxmeshd join --fresh --data DATA --name %[1]s --token ... HOST:PORT
 If the machine no longer boots but its disk is readable, copy its data directory
 to DATA/former/%[1]s on any node and restart that node.`, r.Node)
+			}
+			// Scripts read standard output and the exit status, so the list changes neither.
+			fmt.Fprintf(a.Err, "\nIf %s may be in other hands, change the secrets that it knew (faxmeshd secrets lists them again):\n\n", r.Node)
+			if err := a.showSecrets(cmd.Context(), dir, a.Err); err != nil {
+				a.Report(program, fmt.Errorf("cannot list the secrets: %w", err))
 			}
 			return nil
 		},

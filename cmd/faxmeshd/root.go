@@ -70,7 +70,7 @@ Environment:
 		a.reviewCommand(),
 		a.recordsCommand(),
 	)
-	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand())
+	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand(), a.secretsCommand(), a.expirePasswordsCommand())
 	terminal.HelpSection(root, "Experiment without a modem", a.demoCommand(), a.exchangeCommand())
 	// "activate" and "faxmesh admin test" supersede these commands.
 	for _, cmd := range []*cobra.Command{a.adoptStoreCommand(), a.mailCommand(), a.directoryCommand()} {

@@ -28,6 +28,7 @@ func TestSiteRefusals(t *testing.T) {
 		{c.visit.RemoveSite(ctx, "Ulm"), fax.Conflict},
 		{clerk.RenameSite(ctx, "Ulm", "Trier"), fax.NotAllowed},
 		{clerk.RemoveSite(ctx, "Ulm"), fax.NotAllowed},
+		{errorOf(clerk.Secrets(ctx)), fax.NotAllowed},
 		{clerk.RemoveNode(ctx, "south", true), fax.NotAllowed},
 		{errorOf(clerk.Sites(ctx)), fax.NotAllowed},
 		{errorOf(clerk.SurveySites(ctx)), fax.NotAllowed},

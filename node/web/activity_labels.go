@@ -124,6 +124,7 @@ var actionLabels = map[string]string{
 	"drop-totp":           msg("Second factor removed#history"),
 	"drop-trust":          msg("CA and session key removed#history"),
 	"edit-book":           msg("Address book edited#history"),
+	"expire-passwords":    msg("New passwords required from everybody#history"),
 	"end-learned":         msg("Call result reported late#history"),
 	"end-session":         msg("Session ended#history"),
 	"end-tokens":          msg("All sessions ended#history"),

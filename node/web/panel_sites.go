@@ -27,8 +27,12 @@ var sitesPanel = panel{
 			if r.field("node") == "" {
 				return fax.Errorf(fax.Invalid, "Choose a server.")
 			}
-			return r.visit.RemoveNode(r.Context(), r.field("node"), r.PostForm.Has("force"))
-		}, msg("The server is removed. Keep its disk: it may hold faxes that the cluster lacks.")},
+			if err := r.visit.RemoveNode(r.Context(), r.field("node"), r.PostForm.Has("force")); err != nil {
+				return err
+			}
+			r.next = r.removalPanel()
+			return nil
+		}, ""},
 	},
 }
 

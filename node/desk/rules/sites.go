@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/exposure"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 )
 
@@ -90,4 +91,12 @@ func (r Rules) RemoveNode(ctx context.Context, node string, force bool) error {
 		return fax.Errorf(fax.Unsupported, "this server cannot remove servers")
 	}
 	return r.cfg.Sites.RemoveNode(ctx, a.By(), node, force)
+}
+
+// Secrets names the secrets that every node holds.
+func (r Rules) Secrets(context.Context) ([]fax.SecretName, error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil {
+		return nil, err
+	}
+	return exposure.List(r.Ledger)
 }

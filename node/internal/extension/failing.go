@@ -210,6 +210,7 @@ func (Unsupported) SurveySites(ctx) ([]sitestate.Site, error) {
 func (Unsupported) RenameSite(ctx, string, string) error        { return errMissing }
 func (Unsupported) RemoveSite(ctx, string) error                { return errMissing }
 func (Unsupported) RemoveNode(ctx, string, bool) error          { return errMissing }
+func (Unsupported) Secrets(ctx) ([]fax.SecretName, error)       { return *new([]fax.SecretName), errMissing }
 func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }
 func (Unsupported) Station(ctx, string, bool) ([]string, error) { return *new([]string), errMissing }
 func (Unsupported) FolderNames(ctx) ([]string, error)           { return *new([]string), errMissing }

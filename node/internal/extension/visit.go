@@ -174,6 +174,7 @@ type Visit interface {
 	RenameSite(ctx context.Context, site, name string) error
 	RemoveSite(ctx context.Context, name string) error
 	RemoveNode(ctx context.Context, node string, force bool) error
+	Secrets(ctx context.Context) ([]fax.SecretName, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	FolderNames(ctx context.Context) ([]string, error)

@@ -208,6 +208,7 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 		l.decline(ring, modem.RefuseUnavailable, errNotServing)
 		return nil
 	}
+	end = sync.OnceFunc(end)
 	defer end()
 	l.enter(Ringing, "")
 	f := fax.ReceivedFax{
@@ -219,6 +220,7 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 	log.Info("ringing", "caller", f.Caller, "name", ring.Name, "called", f.Called, "ring", ring.Pattern)
 	if err := l.owner.cfg.MayAnswer(); err != nil {
 		log.Warn("incoming call not answered", "err", err)
+		end() // the report blocks if the cause is a hung disk, and a stop must not wait for that
 		l.decline(ring, modem.RefuseUnavailable, err)
 		return nil
 	}

@@ -10,7 +10,9 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
 )
@@ -76,5 +78,28 @@ func TestMayAnswer(t *testing.T) {
 			t.Error("the next call was not answered")
 		}
 		l.Close()
+	})
+}
+
+// A hung disk blocks the report of a refused call. That is no call for which a stop waits.
+func TestRefusedRingDelaysNoStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, disk := newFake(), make(chan struct{})
+		cfg := config(t.TempDir(), m, newDelivered(), &states{})
+		cfg.MayAnswer = func() error { return errors.New("the disk is not responding") }
+		cfg.Ended = func(calls.Call, string) { <-disk }
+		l, err := Open(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		defer close(disk)
+		m.rings <- modem.Ring{}
+		synctest.Wait()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if unfinished := l.Quiesce(ctx); unfinished != 0 {
+			t.Errorf("the stop waits for %d calls", unfinished)
+		}
 	})
 }

@@ -209,29 +209,43 @@ func TestPassVoteThenRevert(t *testing.T) {
 	}
 }
 
-func TestPassVoteNamesItsOwnDisk(t *testing.T) {
-	withPair(t, "hung", func(m machines) {
-		disk, log := make(gate, 1), filepath.Join(m.t.TempDir(), "log")
-		file, err := os.Create(log)
-		m.must(err)
-		defer file.Close()
-		m.stop("north")
-		m.alter = func(o *Options) {
-			o.Logger = slog.New(slog.NewTextHandler(file, nil))
-			o.BeforeWrite = func() error {
-				disk.Lock()
-				defer disk.Unlock()
-				return nil
+// A stop warns if it leaves no quorum, and logs no errors about its own connections.
+func TestPassVoteLog(t *testing.T) {
+	for name, c := range map[string]struct {
+		before func(m machines, disk gate)
+		want   string
+	}{
+		"clean": {func(machines, gate) {}, ""},
+		"alone": {func(m machines, _ gate) { m.crash("south") }, "too few other nodes are up"},
+		"hung":  {func(_ machines, disk gate) { disk.Lock() }, "this node's disk is full or not responding"},
+	} {
+		withPair(t, name, func(m machines) {
+			disk, log := make(gate, 1), filepath.Join(m.t.TempDir(), "log")
+			file, err := os.OpenFile(log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+			m.must(err)
+			defer file.Close()
+			m.stop("north")
+			m.alter = func(o *Options) {
+				o.Logger = slog.New(slog.NewTextHandler(file, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				o.BeforeWrite = func() error {
+					disk.Lock()
+					defer disk.Unlock()
+					return nil
+				}
 			}
-		}
-		m.start("north")
-		m.settle()
-		disk.Lock()
-		defer disk.Unlock()
-		time.Sleep(12 * time.Second)
-		m.nodes["north"].PassVote(m.t.Context())
-		if text, _ := os.ReadFile(log); !strings.Contains(string(text), "this node's disk is full or not responding") {
-			m.t.Errorf("the log is:\n%s", text)
-		}
-	})
+			m.start("north")
+			m.settle()
+			c.before(m, disk)
+			time.Sleep(12 * time.Second)
+			m.must(file.Truncate(0))
+			m.nodes["north"].PassVote(m.t.Context())
+			if name == "hung" {
+				disk.Unlock()
+			}
+			m.stop("north")
+			if text, _ := os.ReadFile(log); !strings.Contains(string(text), c.want) || c.want == "" && strings.Contains(string(text), "raft: ") {
+				m.t.Errorf("the log is:\n%s", text)
+			}
+		})
+	}
 }

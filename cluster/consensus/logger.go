@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -23,9 +24,12 @@ type logger struct {
 	name    string
 	implied []any
 	repeats *repeats
+	closing *atomic.Bool // makes all messages debug messages: Raft reports the streams that Close ends as errors
 }
 
-func newLogger(log *slog.Logger) *logger { return &logger{log: log, repeats: &repeats{}} }
+func newLogger(log *slog.Logger) *logger {
+	return &logger{log: log, repeats: &repeats{}, closing: new(atomic.Bool)}
+}
 
 const (
 	repeatInterval = time.Minute
@@ -121,7 +125,7 @@ func routine(msg string, args []any) bool {
 
 func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 	to, ok := levels[level]
-	if !ok || routine(msg, args) {
+	if !ok || routine(msg, args) || l.closing.Load() {
 		to = slog.LevelDebug
 	}
 	if whom := peerAndError(args); whom != "" && to >= slog.LevelWarn {
@@ -156,7 +160,7 @@ func (l *logger) ImpliedArgs() []any { return l.implied }
 
 func (l *logger) With(args ...any) hclog.Logger {
 	implied := append(append([]any(nil), l.implied...), args...)
-	return &logger{log: l.log.With(args...), name: l.name, implied: implied, repeats: l.repeats}
+	return &logger{log: l.log.With(args...), name: l.name, implied: implied, repeats: l.repeats, closing: l.closing}
 }
 
 func (l *logger) Name() string { return l.name }
@@ -164,7 +168,7 @@ func (l *logger) Name() string { return l.name }
 func (l *logger) Named(name string) hclog.Logger { return l.ResetNamed(name) }
 
 func (l *logger) ResetNamed(name string) hclog.Logger {
-	return &logger{log: l.log, name: name, implied: l.implied, repeats: l.repeats}
+	return &logger{log: l.log, name: name, implied: l.implied, repeats: l.repeats, closing: l.closing}
 }
 
 // SetLevel does nothing; the slog.Logger controls the level.

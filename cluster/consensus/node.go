@@ -363,6 +363,7 @@ func (n *Node) Close() error {
 			// If the transfer fails, the others hold an election after we stop.
 			_ = n.transferLeadership("")
 		}
+		n.log.closing.Store(true)
 		close(n.life.closing)
 		n.end()
 		n.transport.streams.block(byEnd)

@@ -73,6 +73,56 @@ func TestModelPlannedStops(t *testing.T) {
 	}
 }
 
+// stopBesideAbsent crashes the second of three nodes, and then stops the first. The third must keep
+// the quorum, and accept faxes.
+func (w *world) stopBesideAbsent(step) {
+	w.settle()
+	w.crashNode(step{where: 1})
+	time.Sleep(20 * time.Second)
+	w.shutDown(w.hosts[0])
+	time.Sleep(20 * time.Second)
+	if last := w.hosts[2]; !last.node.Cluster().HasQuorum() {
+		w.fault(keepsWorking, "%s has no quorum after the planned stop", last.name)
+	}
+	w.mustAccept(w.hosts[2])
+}
+
+// declareBranch makes the site of a node a branch, which must give up its vote.
+func (w *world) declareBranch(s step) {
+	w.settle()
+	h := pick(w.hosts, s.where)
+	u, err := w.login(admin, h)
+	w.must("log in", err)
+	_, err = u.ChangeSettings(w.within(), []fax.SettingEdit{{Name: fax.BranchSetting, Site: h.site, Value: "1"}})
+	w.must("declare a branch", err)
+	w.tell("admin at %s: %s is a branch", h.name, h.site)
+	w.settle()
+	for _, m := range h.node.Cluster().Members() {
+		if m.Branch != (m.Site == h.site) || m.Branch && m.Voter {
+			w.fault(takesEffect, "%s is a %s; branch: %v", m.Name, m.Role(), m.Branch)
+		}
+	}
+}
+
+// People keep working while the vote shrinks to one server, or is lent to a branch.
+func TestModelLastServer(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	send, receive := &action{do: (*world).send}, &action{do: (*world).receive}
+	for name, first := range map[string]*action{"main": send, "branch": {do: (*world).declareBranch}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			story := []step{
+				{action: first, where: 2}, {action: send}, {action: receive, where: 1},
+				{action: &action{do: (*world).stopBesideAbsent}}, {action: send}, {action: receive},
+			}
+			if r := play(t, layouts[4], story); len(r.faults) > 0 {
+				t.Errorf("faults: %v\n%s", r.faults, r)
+			}
+		})
+	}
+}
+
 // TestModelSlowSubmissions submits faxes to two numbers, and with keys, on a link that has just become very slow.
 // Only a key may be refused, and then the fax must not exist.
 func TestModelSlowSubmissions(t *testing.T) {

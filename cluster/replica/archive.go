@@ -75,7 +75,14 @@ func (r *Replica) ReadArchived(ctx context.Context, hash string) (content []byte
 func (r *Replica) Local() *blob.Store { return r.cfg.Store }
 
 // RanksFirst reports whether placement prefers this node to all live nodes for a document.
-func (r *Replica) RanksFirst(hash string) bool { return r.outranks(hash, r.cfg.Others()) }
+func (r *Replica) RanksFirst(hash string) bool {
+	p, others := r.placement(), r.cfg.Others()
+	mains := p.mains(others)
+	if p.traits[r.cfg.Name].isBranch() {
+		return len(mains) == 0 && r.outranks(hash, others)
+	}
+	return r.outranks(hash, mains)
+}
 
 func (r *Replica) outranks(hash string, nodes []string) bool {
 	return rank(hash, append(slices.Clone(nodes), r.cfg.Name))[0] == r.cfg.Name

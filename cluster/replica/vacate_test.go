@@ -209,3 +209,19 @@ func TestTrimDoesNotWaitForBranch(t *testing.T) {
 		w.wantPlaced(t, hashes, 1, 1)
 	})
 }
+
+func TestOneMainServerRanksFirst(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		w.start(t, 2, "a-1", "b-1", "x-1", "y-1")
+		for mains, branches := range map[string][]string{"a-1 b-1": {"x-1", "y-1"}, "a-1 b-1 x-1 y-1": {"a-1", "b-1", "x-1", "y-1"}} {
+			w.setBranches(branches...)
+			for _, hash := range strings.Split("0123456789abcdef", "") {
+				for name, n := range w.nodes {
+					if got, want := n.RanksFirst(hash), name == rank(hash, strings.Fields(mains))[0]; got != want {
+						t.Errorf("with the branches %v, %s ranks first for %s: %v", branches, name, hash, got)
+					}
+				}
+			}
+		}
+	})
+}

@@ -101,10 +101,16 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 // suited implements Worker.Suited.
 func (s *Service) suited(nodes []string) (best []string, outclassed bool) {
 	c := s.Cluster
-	links := c.Links()
-	grade := links[c.Name()].BulkGrade()
+	links, branches := c.Links(), c.Branches()
+	gradeOf := func(node string) int {
+		if branches[node] { // worse than any link, so that the pages stay at the main sites
+			return len(links) + links[node].BulkGrade()
+		}
+		return links[node].BulkGrade()
+	}
+	grade := gradeOf(c.Name())
 	for _, node := range c.Presence().Alive() {
-		switch g := links[node].BulkGrade(); {
+		switch g := gradeOf(node); {
 		case g > grade || !slices.Contains(nodes, node) || c.Resting(node):
 		case g < grade:
 			best, grade, outclassed = []string{node}, g, true

@@ -51,8 +51,8 @@ type Worker struct {
 	// Settled reports whether a partial reading is enough to route a fax.
 	Settled func(fax.ReceivedFax, *fax.Reading) bool
 
-	// Suited returns those of nodes that are up and have the best links for documents. outclassed
-	// reports whether this node's link is worse than theirs.
+	// Suited returns those of nodes that are up and have the best links for documents, at main
+	// sites if possible. outclassed reports whether this node is less suited than they are.
 	Suited func(nodes []string) (best []string, outclassed bool)
 
 	Ledger  *ledger.Ledger

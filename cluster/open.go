@@ -199,6 +199,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		Name: c.id.Name, Agreement: c.raft, Links: &c.connectivity, Ledger: c.ledger, Listener: c.listenPaced(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
 	})
 	c.life.onClose(c.feed.Close)
+	c.connectivity.Outposts = c.outposts
 	if c.opt.Storage.OwnSite {
 		if err := c.table.PutOwnSite(); err != nil {
 			return err

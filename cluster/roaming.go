@@ -85,6 +85,7 @@ func (c *Cluster) openRoaming(dir string) error {
 		Name:      c.id.Name,
 		Store:     store,
 		Others:    c.table.Others,
+		Major:     c.majorPeers,
 		Members:   c.roster.Others,
 		Place:     c.siteAndGrade,
 		Call:      c.Call,

@@ -26,7 +26,7 @@ func Answer(context.Context, string, []byte) ([]byte, error) { return wallNow(),
 func (c *Clocks) Run(ctx context.Context) {
 	for round := 0; pause.For(ctx, probeInterval) == nil; round++ {
 		voters := c.cfg.Voters()
-		if self := c.cfg.ID.Name; len(voters) == 0 && c.cfg.Links.Spares(self, self, round) {
+		if len(voters) == 0 && c.cfg.Links.Idles(c.cfg.ID.Name, round) {
 			continue
 		}
 		var trips []time.Duration
@@ -45,7 +45,7 @@ func (c *Clocks) Run(ctx context.Context) {
 			}
 		}
 		if len(voters) == 0 { // this node follows via the feed, or is the only voter
-			others := c.cfg.Links.BestFirst(c.cfg.Others())
+			others := slices.Concat(c.cfg.Links.Split(c.cfg.ID.Name, c.cfg.Links.BestFirst(c.cfg.Others())))
 			for _, name := range others[:min(probeCount, len(others))] {
 				if _, off, ok := c.measure(ctx, name); ok && off != nil {
 					ahead[name] = *off

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -136,11 +137,10 @@ func (g *Gossip) probeLoop() {
 		case <-g.ctx.Done():
 			return
 		}
+		skips := g.cfg.Links.Skips(g.cfg.Name, slices.Collect(maps.Keys(g.routes.addrs.all())), round, 1)
 		g.routes.mu.Lock()
 		all := maps.Clone(g.routes.to)
-		maps.DeleteFunc(all, func(node string, to *route) bool {
-			return to.failures == 0 && g.cfg.Links.Spares(g.cfg.Name, node, round)
-		})
+		maps.DeleteFunc(all, func(node string, to *route) bool { return to.failures == 0 && skips[node] })
 		g.routes.mu.Unlock()
 		var looks sync.WaitGroup
 		for node, to := range all {

@@ -20,12 +20,14 @@ func (g *Gossip) joinUnseen() {
 	g.exchange(rejoinBatch, func(_ string, alive bool) bool { return !alive })
 }
 
-// pushPull replaces memberlist's periodic state exchange, which cannot spare thin links. As there,
-// the interval grows with each doubling of the cluster from 32 nodes.
+// pushPull replaces memberlist's periodic state exchange, which cannot spare thin links and branches.
+// As there, the interval grows with each doubling of the cluster from 32 nodes.
 func (g *Gossip) pushPull() {
 	for round, wait := 0, rand.N(pushPullInterval); pause.For(g.ctx, wait) == nil; round++ {
-		// Like memberlist's own, an exchange with a silent peer does not delay Close.
-		go g.exchange(1, func(node string, alive bool) bool { return alive && !g.cfg.Links.Spares(g.cfg.Name, node, round) })
+		if !g.cfg.Links.Idles(g.cfg.Name, round) {
+			// Like memberlist's own, an exchange with a silent peer does not delay Close.
+			go g.exchange(1, func(node string, alive bool) bool { return alive && !g.cfg.Links.Spares(g.cfg.Name, node, round) })
+		}
 		wait = pushPullInterval * time.Duration(1+bits.Len(uint(g.nodes.Load()/32)))
 	}
 }

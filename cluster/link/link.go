@@ -28,6 +28,7 @@ const (
 	probeInterval         = 10 * time.Second
 	handshakeRounds       = 4 // rounds over which every responsive member gets a new handshake
 	maxHandshakesPerRound = 3 // a handshake costs a millisecond
+	coldStride            = 6 // rounds between the checks of minor links, if each needs a handshake
 	maxConcurrentProbes   = 8
 	connectTimeout        = 3 * time.Second
 )
@@ -126,8 +127,10 @@ func (l *Links) Run(ctx context.Context) {
 	suspects.Go(func() { l.probeSuspects(ctx) })
 	for round, turn := 0, 0; pause.For(ctx, probeInterval) == nil; round++ {
 		others, alive := l.cfg.Members.Others(), l.cfg.Others()
+		major, minor := l.cfg.Links.Split(l.cfg.ID.Name, others)
+		skips := l.cfg.Links.Skips(l.cfg.ID.Name, others, round, minorStride(minor))
 		asked := slices.DeleteFunc(slices.Clone(others), func(node string) bool {
-			return l.cfg.Links.Spares(l.cfg.ID.Name, node, round) && slices.Contains(alive, node) && l.Hinders(node).What == Nothing
+			return skips[node] && slices.Contains(alive, node) && l.Hinders(node).What == Nothing
 		})
 		responses := l.cfg.Ask(ctx, asked, position.Wait)
 		var probes sync.WaitGroup
@@ -155,10 +158,10 @@ func (l *Links) Run(ctx context.Context) {
 				}
 			})
 		}
-		for range min((len(others)+handshakeRounds-1)/handshakeRounds, maxHandshakesPerRound) {
+		for range min((len(major)+handshakeRounds-1)/handshakeRounds, maxHandshakesPerRound) {
 			turn++
-			i, lap := turn%len(others), turn/len(others)
-			node := others[i]
+			i, lap := turn%len(major), turn/len(major)
+			node := major[i]
 			if l.cfg.Links.Spares(l.cfg.ID.Name, node, lap+i) { // not all nodes in the same lap
 				continue
 			}
@@ -178,6 +181,15 @@ func (l *Links) Run(ctx context.Context) {
 		}
 		probes.Wait()
 	}
+}
+
+// minorStride returns the number of rounds from one turn of minor links to the next. If a lap outlasts
+// the pooled connections, each check needs a handshake, which costs as much as seven checks.
+func minorStride(minor []string) int {
+	if time.Duration(connectivity.Lap(minor))*probeInterval < peer.IdleTime/2 {
+		return 1
+	}
+	return coldStride
 }
 
 // handshake connects to a member over the given network, authenticates it and disconnects.

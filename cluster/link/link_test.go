@@ -43,3 +43,11 @@ func TestObstacleOf(t *testing.T) {
 		}
 	})
 }
+
+func TestMinorStride(t *testing.T) {
+	for links, want := range map[int]int{0: 1, 15: 1, 16: coldStride, 96: coldStride} {
+		if got := minorStride(make([]string, links)); got != want {
+			t.Errorf("%d minor links: a turn every %d rounds, want %d", links, got, want)
+		}
+	}
+}

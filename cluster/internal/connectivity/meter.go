@@ -54,7 +54,8 @@ func (m Meter) Run(ctx context.Context) {
 		remote := remoteSites(m.Name, m.Sites())
 		maps.DeleteFunc(paths, func(node string, p *path) bool { return remote[node] != p.site })
 		var live []*path
-		for _, node := range m.Others() {
+		major, _ := m.Table.Split(m.Name, m.Others())
+		for _, node := range major {
 			if site, ok := remote[node]; ok {
 				paths[node] = cmp.Or(paths[node], &path{node: node, site: site})
 				live = append(live, paths[node])
@@ -94,7 +95,7 @@ func remoteSites(self string, sites map[string]string) map[string]string {
 }
 
 // probe measures the paths that are due. A train shows the slower of two links and is costly, so
-// only the nearest peer, the fastest one and a random one get it.
+// only the nearest peer, the fastest one and a random one get it; from an outpost, only the fastest.
 func (m Meter) probe(ctx context.Context, live []*path) {
 	due := slices.DeleteFunc(slices.Clone(live), func(p *path) bool { return time.Now().Before(p.due) })
 	if len(due) == 0 {
@@ -116,7 +117,10 @@ func (m Meter) probe(ctx context.Context, live []*path) {
 	links := m.Table.Links()
 	nearer := func(a, b *path) int { return cmp.Compare(a.plain.shortest(), b.plain.shortest()) }
 	faster := func(a, b *path) int { return cmp.Or(cmp.Compare(links[b.node].Rate, links[a.node].Rate), nearer(a, b)) }
-	chosen := []*path{slices.MinFunc(live, nearer), slices.MinFunc(live, faster), live[rand.N(len(live))]}
+	chosen := []*path{slices.MinFunc(live, faster)}
+	if !m.Table.IsOutpost(m.Name) {
+		chosen = append(chosen, slices.MinFunc(live, nearer), live[rand.N(len(live))])
+	}
 	for _, p := range due {
 		if !slices.Contains(chosen, p) || p.plain.shortest() == never {
 			continue

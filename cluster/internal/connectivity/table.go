@@ -10,6 +10,10 @@ import (
 // Table holds the last published link of each member, also while the member is down. The zero value
 // is empty, and a nil Table can be read. It is safe for concurrent use.
 type Table struct {
+	// Outposts returns the site of each member that is at a branch and outside the Raft group. It may
+	// be nil, and must not change while the Table is in use.
+	Outposts func() map[string]string
+
 	mu    sync.Mutex
 	links map[string]Link // replaced, never modified
 }
@@ -39,6 +43,12 @@ const thinRounds = 5
 func (t *Table) Spares(a, b string, round int) bool {
 	links := t.Links()
 	return round%thinRounds != 0 && (links[a].Thin() || links[b].Thin())
+}
+
+// Idles reports whether self skips the given round of a routine that nothing urgent depends on,
+// because it is an outpost or has a thin link.
+func (t *Table) Idles(self string, round int) bool {
+	return round%thinRounds != 0 && (t.Links()[self].Thin() || t.IsOutpost(self))
 }
 
 // Learn stores the link that node has published, and reports whether it is new. It ignores anything

@@ -49,6 +49,8 @@ const First = 'R'
 type Config struct {
 	Name  string
 	Store *roaming.Store
+	// Major, if not nil, returns those of Others that a routine sync prefers.
+	Major func() []string
 	// Others returns the live nodes other than this one. Members also includes those that
 	// are down.
 	Others  func() []string

@@ -101,13 +101,23 @@ func (c *Courier) syncLoop() {
 				}
 			}
 		case <-time.After(syncEvery*3/4 + rand.N(syncEvery/2)):
-			if others := c.cfg.Others(); len(others) > 0 {
+			if others := c.routinePeers(); len(others) > 0 {
 				c.try(others[rand.N(len(others))], failed)
 			}
 		case <-c.ctx.Done():
 			return
 		}
 	}
+}
+
+// routinePeers returns the nodes from which a routine sync picks one.
+func (c *Courier) routinePeers() []string {
+	if c.cfg.Major != nil {
+		if major := c.cfg.Major(); len(major) > 0 {
+			return major
+		}
+	}
+	return c.cfg.Others()
 }
 
 // try fetches missing writes from node. failures counts the consecutive failed attempts per

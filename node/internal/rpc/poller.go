@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"encoding/json"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 const (
 	PollTick    = 2 * time.Second // between checks for nodes that are due
 	PollTimeout = 5 * time.Second // for one response
+	minorEvery  = time.Hour       // ±50%, between polls of one of Cluster.MinorPeers
 )
 
 // Poller periodically calls one RPC on every node and caches the responses. A cached
@@ -23,6 +25,7 @@ type Poller[T any] struct {
 	method       Method[None, T]
 	every, retry time.Duration        // between polls of one node, after a response and without one
 	next         map[string]time.Time // time of each node's next poll
+	minor        func() []string      // may be nil; see Cluster.MinorPeers
 
 	mu        sync.Mutex
 	responses map[string]T
@@ -38,6 +41,7 @@ type Cluster interface {
 	Server
 	Name() string
 	Presence() *presence.Table
+	MinorPeers() []string
 	Call(ctx context.Context, node, method string, body []byte) ([]byte, error)
 }
 
@@ -46,6 +50,7 @@ type Cluster interface {
 func Share[T any](c Cluster, method Method[None, T], every time.Duration, localValue func() T) (_ *Poller[T], run func(context.Context)) {
 	Provide(c, method, localValue)
 	p := NewPoller(method, every, every) // an older node lacks the method, so retrying sooner is useless
+	p.minor = c.MinorPeers
 	send := func(ctx context.Context, node, name string, body []byte) ([]byte, error) {
 		if node == c.Name() { // a node behind NAT may be unable to reach its own address
 			return json.Marshal(localValue())
@@ -74,10 +79,18 @@ func (p *Poller[T]) Poll(ctx context.Context, send Transport, nodes []string) {
 		}
 		p.next[node] = time.Now().Add(retry)
 	}
+	var minor []string
+	if p.minor != nil && len(responses) > 0 {
+		minor = p.minor()
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for node, response := range responses {
-		p.responses[node], p.next[node] = response, time.Now().Add(p.every)
+		every := p.every
+		if slices.Contains(minor, node) {
+			every = minorEvery/2 + rand.N(minorEvery)
+		}
+		p.responses[node], p.next[node] = response, time.Now().Add(every)
 	}
 }
 

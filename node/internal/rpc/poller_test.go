@@ -39,3 +39,23 @@ func TestPoller(t *testing.T) {
 		}
 	})
 }
+
+func TestPollerSparesMinorPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := NewPoller[string]("word", time.Minute, time.Minute)
+		p.minor = func() []string { return []string{"branch"} }
+		asked := map[string]int{}
+		send := func(_ context.Context, node, _ string, _ []byte) ([]byte, error) {
+			asked[node]++
+			return []byte(`"word"`), nil
+		}
+		for range 600 {
+			p.Poll(t.Context(), send, []string{"office"})
+			p.Poll(t.Context(), send, []string{"branch"})
+			time.Sleep(time.Minute)
+		}
+		if asked["office"] != 600 || asked["branch"] < 7 || asked["branch"] > 20 {
+			t.Errorf("polls in ten hours: %v", asked)
+		}
+	})
+}

@@ -186,7 +186,7 @@ func (l *Links) Run(ctx context.Context) {
 // minorStride returns the number of rounds from one turn of minor links to the next. If a lap outlasts
 // the pooled connections, each check needs a handshake, which costs as much as seven checks.
 func minorStride(minor []string) int {
-	if time.Duration(connectivity.Lap(minor))*probeInterval < peer.IdleTime/2 {
+	if time.Duration(connectivity.Lap(minor))*probeInterval < peer.ReuseTime {
 		return 1
 	}
 	return coldStride

@@ -228,7 +228,8 @@ func (c *Client) take(node string) *pooledConn {
 		select {
 		case <-l.frames: // dead, or sent an unsolicited response
 		default:
-			if time.Since(l.used) < IdleTime/2 {
+			if time.Since(l.used) < ReuseTime {
+				l.conn.SetReadDeadline(time.Time{})
 				return l
 			}
 		}
@@ -238,6 +239,7 @@ func (c *Client) take(node string) *pooledConn {
 
 func (c *Client) put(node string, l *pooledConn) {
 	l.used = time.Now()
+	l.conn.SetReadDeadline(l.used.Add(ReuseTime + time.Second)) // then read closes it, which ends its keep-alive probes
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed || len(c.idle[node]) >= MaxIdle {

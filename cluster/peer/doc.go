@@ -78,6 +78,7 @@ const (
 	CallTime  = 30 * time.Second // timeout for a call, and for transferring one frame
 	LateTime  = 5 * time.Second  // wait for a late response before closing its connection
 	IdleTime  = 2 * time.Minute  // idle timeout of a pooled connection
+	ReuseTime = IdleTime / 2     // how long a client keeps a pooled connection
 	MaxCalls  = 48               // concurrent calls per node, well below MaxPerMember; others wait
 	MaxDials  = 12               // concurrent dials per node, well below MaxPerAddress
 	MaxIdle   = MaxCalls         // pooled connections per node; with fewer, most calls under load would need a handshake

@@ -210,7 +210,7 @@ func TestLateResponses(t *testing.T) {
 	})
 }
 
-// Either end closes an idle connection after IdleTime.
+// A client closes an idle connection once it would not reuse it.
 func TestIdleConnectionsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newPipeListener()
@@ -222,7 +222,7 @@ func TestIdleConnectionsEnd(t *testing.T) {
 			if _, err := c.Call(t.Context(), "north", "echo", nil); err != nil {
 				t.Error(err)
 			}
-			time.Sleep(IdleTime + time.Second)
+			time.Sleep(ReuseTime + 2*time.Second)
 			s.mu.Lock()
 			if len(s.conns) != 0 {
 				t.Errorf("%d idle connections stay open", len(s.conns))
@@ -234,6 +234,42 @@ func TestIdleConnectionsEnd(t *testing.T) {
 		}
 		c.Close()
 		s.Close()
+	})
+}
+
+// The limit on idleness does not cut short a call that reuses the connection just in time.
+func TestReusedConnectionOutlastsReuseTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newPipeListener()
+		s := Serve(l, discardLogger())
+		defer s.Close()
+		dials := 0
+		c := NewClient(func(ctx context.Context, _ string) (net.Conn, error) { dials++; return l.dial(ctx) })
+		defer c.Close()
+		s.Handle("slow", func(context.Context, string, []byte) ([]byte, error) { time.Sleep(10 * time.Second); return nil, nil })
+		for range 2 {
+			if _, err := c.Call(t.Context(), "north", "slow", nil); err != nil || dials != 1 {
+				t.Errorf("%d connections, %v", dials, err)
+			}
+			time.Sleep(ReuseTime - time.Second)
+		}
+	})
+}
+
+func TestServerEndsIdleConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newPipeListener()
+		s := Serve(l, discardLogger())
+		defer s.Close()
+		conn, err := l.dial(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		begun := time.Now()
+		if _, err := conn.Read(make([]byte, 1)); err == nil || time.Since(begun) != IdleTime {
+			t.Errorf("after %v: %v", time.Since(begun), err)
+		}
 	})
 }
 

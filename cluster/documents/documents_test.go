@@ -1,11 +1,14 @@
 package documents
 
 import (
+	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/cluster/island"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -87,5 +90,38 @@ func TestRecordsOfDocuments(t *testing.T) {
 	}
 	if err := north.Admit(1 << 60); fax.KindOf(err) != fax.Full {
 		t.Error(err)
+	}
+}
+
+func TestForeignDocuments(t *testing.T) {
+	d := openSingle(t)
+	store, err := blob.Open(blob.Config{Dir: t.TempDir(), Logger: d.cfg.Logger})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.store = store
+	d.cfg.Sites = func() map[string]string { return map[string]string{"north": "a", "twin": "a", "south": "b"} }
+	var want []string
+	for receivers, isForeign := range map[string]bool{"": false, "north": false, "twin": false, "south north": false, "twin south": false, "south": true, "removed": true} {
+		doc, err := store.Put(strings.NewReader("received at " + receivers))
+		if err != nil {
+			t.Fatal(err)
+		}
+		doc.Pages = 1
+		for i, node := range strings.Fields(receivers) {
+			f := fax.ReceivedFax{ID: fmt.Sprint(doc.Hash[:8], i), Node: node, Line: "1", Fax: doc}
+			if _, err := d.cfg.Propose(t.Context(), ledger.Receive{Fax: f}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if isForeign {
+			want = append(want, doc.Hash)
+		}
+	}
+	got, err := d.foreign(t.Context())
+	slices.Sort(got)
+	slices.Sort(want)
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("foreign documents: %.8q, want %.8q; %v", got, want, err)
 	}
 }

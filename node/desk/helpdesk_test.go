@@ -107,3 +107,16 @@ func TestAuditorHoldsFaxes(t *testing.T) {
 		wantKind(t, "releasing", v.DropRetentionHold(t.Context(), "case"), fax.NotAllowed)
 	})
 }
+
+func TestOnlyAdministratorsSubscribeToAlarms(t *testing.T) {
+	_, d, w := withHelpdesk(t)
+	admin := d.VisitOf(login(t, d, "admin"))
+	subscribe := func(address string) error {
+		return admin.PutMailAccount(t.Context(), fax.MailAccount{Account: "clerk", Address: address, Notify: []string{fax.MailAlarms}})
+	}
+	wantKind(t, "a helpdesk", subscribe("it@example.org"), fax.Invalid)
+	w.must(ledger.SetRights{Name: "clerk", Rights: fax.MayAdminister})
+	wantSuccess(t, "an administrator", subscribe("it@example.org"))
+	w.must(ledger.SetRights{Name: "clerk", Rights: fax.MaySend})
+	wantSuccess(t, "a former administrator's new address", subscribe("clerk@example.org"))
+}

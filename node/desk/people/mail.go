@@ -3,6 +3,7 @@ package people
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -43,7 +44,21 @@ func (p People) checkMail(a fax.Account, m fax.MailAccount) error {
 			return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
 		}
 	}
-	return p.CheckMailReceivers(m.Address)
+	return cmp.Or(p.CheckMailReceivers(m.Address), p.checkAlarmMail(m))
+}
+
+// checkAlarmMail returns an error if m subscribes an account to alarms that would get none. A former
+// administrator's subscription does not prevent other changes.
+func (p People) checkAlarmMail(m fax.MailAccount) error {
+	stored, err := p.Ledger.MailAccount(m.Account)
+	if err != nil || m.Address == "" || !slices.Contains(m.Notify, fax.MailAlarms) || slices.Contains(stored.Notify, fax.MailAlarms) {
+		return err
+	}
+	a, _, err := p.Ledger.Account(m.Account)
+	if err == nil && !a.Rights.Has(fax.MayAdminister) {
+		return fax.Errorf(fax.Invalid, "only administrators get alarms, and %s is not one", a.Name)
+	}
+	return err
 }
 
 // checkNewMail is checkMail for an account that is about to be added.

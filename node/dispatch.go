@@ -32,6 +32,7 @@ func (n *Node) openDispatch(cfg Config) (err error) {
 		Number:         n.dialling.DialString,
 		Head:           n.dialling.AddHeader,
 		CallerID:       n.dialling.SignalledID,
+		StationID:      n.dialling.StationID,
 		Document:       n.openDocument,
 		Unheld:         n.cluster.Blobs().Unheld,
 		Policy:         cfg.Retry,

@@ -105,6 +105,8 @@ type Config struct {
 	Number func(line string, j *fax.Job) (string, error)
 	// CallerID returns the number that a line shows for a job. If nil, it is the job's.
 	CallerID func(line string, j *fax.Job) string
+	// StationID returns the station ID that a line transmits for a job, or "" for its own. If nil, it is the job's SenderID.
+	StationID func(line string, j *fax.Job) string
 	// Head adds the header line to the pages of a job about to be sent. If nil, there is no
 	// header.
 	Head func(line string, j *fax.Job, at time.Time, pages modem.Pages) modem.Pages

@@ -11,7 +11,7 @@ func (p *sharedCall) Grow() bool {
 		return false
 	}
 	for i, g := range p.waiting {
-		if !g.fresh() || g.callerID != p.faxes[0].callerID || g.check.answered(p.station) != nil {
+		if !g.fresh() || g.callerID != p.faxes[0].callerID || g.senderID != p.faxes[0].senderID || g.check.answered(p.station) != nil {
 			continue
 		}
 		if !boundarySurvives(p.faxes[len(p.faxes)-1], g) {

@@ -45,6 +45,7 @@ type callFax struct {
 	ctx      context.Context
 	number   string
 	callerID string
+	senderID string
 	doc      modem.Pages        // without page headers
 	open     func() modem.Pages // called when its turn comes, because the page headers show the time
 	pages    modem.Pages
@@ -85,6 +86,10 @@ func (d *Dispatch) gather(ctx context.Context, running []fax.Job, all []fax.Line
 func (d *Dispatch) sendFax(g *callFax) (modem.Report, error) {
 	if g.callerID = g.job.CallerID; d.cfg.CallerID != nil {
 		g.callerID = d.cfg.CallerID(g.job.Last.Line, &g.job)
+	}
+	g.senderID = g.job.SenderID
+	if d.cfg.StationID != nil {
+		g.senderID = d.cfg.StationID(g.job.Last.Line, &g.job)
 	}
 	for {
 		var late <-chan time.Time
@@ -188,7 +193,7 @@ func (p *sharedCall) run() {
 	defer p.limit.Stop()
 	p.hook(g)
 	out := modem.Outgoing{
-		Number: g.number, Subaddress: g.job.Subaddress, Station: g.job.SenderID, CallerID: g.callerID, Pages: p, First: g.at,
+		Number: g.number, Subaddress: g.job.Subaddress, Station: g.senderID, CallerID: g.callerID, Pages: p, First: g.at,
 		Asking: p.asking, Confirmed: p.confirmed, Rejected: p.rejected, Answered: p.answered, Stage: p.stage, Known: g.check.known,
 	}
 	rep := p.d.cfg.Dial(calling, g.job.Last.Line, g.job.ID, out)

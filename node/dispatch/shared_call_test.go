@@ -350,21 +350,25 @@ func TestSharedCallDropsWithinFax(t *testing.T) {
 	})
 }
 
-// A reply goes to the caller ID, so a fax never travels under another sender's.
-func TestCallerIDsDoNotShareACall(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, r := newCluster(t), &remote{}
-		fetch := func(_ context.Context, doc fax.Document) (Document, error) { return sheets(doc.Pages), nil }
-		defer c.openWith("south", true, t.TempDir(), r.answer, fetch, func(cfg *Config) {
-			cfg.CallerID = func(_ string, j *fax.Job) string { return j.ID[:1] }
-		}).close()
-		for i, id := range []string{"a1", "b1", "a2"} {
-			c.submit(id, "1", i+1)
-			time.Sleep(time.Second)
-		}
-		time.Sleep(2 * time.Minute)
-		if got := fmt.Sprint(r.pageCounts()); got != "[[1 3] [2]]" {
-			t.Errorf("the calls brought %s", got)
-		}
-	})
+// A reply goes to the caller ID or the station ID, so a fax never travels under another sender's.
+func TestSendersDoNotShareACall(t *testing.T) {
+	initial := func(_ string, j *fax.Job) string { return j.ID[:1] }
+	for name, configure := range map[string]func(*Config){
+		"caller ID":  func(cfg *Config) { cfg.CallerID = initial },
+		"station ID": func(cfg *Config) { cfg.StationID = initial },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, r := newCluster(t), &remote{}
+			fetch := func(_ context.Context, doc fax.Document) (Document, error) { return sheets(doc.Pages), nil }
+			defer c.openWith("south", true, t.TempDir(), r.answer, fetch, configure).close()
+			for i, id := range []string{"a1", "b1", "a2"} {
+				c.submit(id, "1", i+1)
+				time.Sleep(time.Second)
+			}
+			time.Sleep(2 * time.Minute)
+			if got := fmt.Sprint(r.pageCounts()); got != "[[1 3] [2]]" {
+				t.Errorf("with a %s for each sender, the calls brought %s", name, got)
+			}
+		})
+	}
 }

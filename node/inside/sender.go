@@ -17,6 +17,22 @@ func senderName(j *fax.Job) string {
 	return j.Owner + " (" + strings.Join(j.Departments, ", ") + ")"
 }
 
+// SiteSender returns the header's name and the line that stand for the faxes which home accepts. Another node of
+// its site stands in for a removed one. Either result is zero if no such node has published it.
+func (d *Directory) SiteSender(home fax.Node, called string) (name string, line ledger.Answerer) {
+	i := slices.IndexFunc(d.Offices, func(o ledger.Office) bool { return o.Node == home.Name })
+	if i < 0 {
+		i = slices.IndexFunc(d.Offices, func(o ledger.Office) bool { return fax.Fold(d.sites[o.Node]) == fax.Fold(home.Site) })
+	}
+	if i < 0 {
+		return "", line
+	}
+	if h := d.Offices[i].Header; h != nil {
+		name = h.Name
+	}
+	return name, d.senderLine(d.Offices[i], called)
+}
+
 // returnNumber returns the number to show as the caller of j, which is delivered to receiver, so
 // that a reply reaches the sender. In order of preference it is the number of the job's sender ID,
 // a number routed to the sender, a number of the sender's only department that has one, or the

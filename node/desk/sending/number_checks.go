@@ -170,7 +170,7 @@ func (s Sending) knownNumbers(a fax.Account) (k knownNumbers, err error) {
 			k.own[number] = true
 		}
 	}
-	offices, err := s.Ledger.Offices() // includes nodes that are down; empty if internal delivery is off everywhere
+	offices, err := s.Ledger.Offices() // includes nodes that are down; may be empty if internal delivery is off everywhere
 	if err != nil {
 		return k, err
 	}

@@ -217,10 +217,11 @@ func (s *Service) AnnounceTask(reloaded <-chan struct{}) task.Task {
 }
 
 // putOffice stores the record of this node's lines in the ledger, if it has changed.
-// Nothing is stored while no node uses internal delivery.
+// A single site stores nothing while no node uses internal delivery. Other sites need the record for their headers.
 func (s *Service) putOffice(ctx context.Context, lineRecord ledger.Office) error {
 	offices, err := s.Cluster.Ledger().Offices()
-	if err != nil || lineRecord.Called && len(offices) == 0 {
+	sites, sitesErr := s.Cluster.Ledger().Sites()
+	if err := cmp.Or(err, sitesErr); err != nil || lineRecord.Called && len(offices) == 0 && len(sites) < 2 {
 		return err
 	}
 	for _, office := range offices {

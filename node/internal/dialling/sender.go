@@ -2,6 +2,7 @@ package dialling
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -28,26 +29,73 @@ func (s *Service) AddHeader(line string, j *fax.Job, at time.Time, pages modem.P
 	} else if h == nil {
 		return faxstore.WithHeader(pages, nil, header.Line{AnswerCode: j.AnswerCode, CodeOnly: true})
 	}
+	from := s.senderOf(line, j)
 	return faxstore.WithHeader(pages, h.Fonts, header.Line{
 		At:         at.In(h.Zone),
-		Name:       h.Name,
-		Number:     cmp.Or(s.CallerID(line, j), s.Table().Numbers[line]),
+		Name:       from.name,
+		Number:     from.number,
 		To:         j.Number,
 		Language:   h.Language,
 		AnswerCode: j.AnswerCode,
 	})
 }
 
-// Sender returns the sender shown in the page header for a line, or "" if headers are off.
-func (s *Service) Sender(line string) string {
-	header, number := s.Settings().Header, s.Table().Numbers[line]
+// Sender returns the sender that the page header shows for j on a line, or "" if headers are off.
+func (s *Service) Sender(line string, j *fax.Job) string {
+	from := s.senderOf(line, j)
 	switch {
-	case header == nil:
+	case s.Settings().Header == nil:
 		return ""
-	case header.Name == "" || number == "":
-		return header.Name + number
+	case from.name == "" || from.number == "":
+		return from.name + from.number
 	}
-	return header.Name + ", " + number
+	return from.name + ", " + from.number
+}
+
+// StationID returns the station ID that a line transmits for j, or "" for the line's own.
+func (s *Service) StationID(line string, j *fax.Job) string {
+	return cmp.Or(j.SenderID, s.senderOf(line, j).station)
+}
+
+// sender is how a fax appears to its receiver, who may reply to it.
+type sender struct{ name, number, station string }
+
+// senderOf returns the site that accepted j, whichever site dials, with the number of j's department or
+// owner if there is one. Only a site without lines borrows the number of the dialling line.
+func (s *Service) senderOf(line string, j *fax.Job) sender {
+	from := sender{number: s.Table().Numbers[line]}
+	if h := s.Settings().Header; h != nil {
+		from.name = h.Name
+	}
+	d, err := s.directory()
+	if err != nil { // an unreadable ledger stops the node
+		return from
+	}
+	if home := s.Cluster.Ledger().Origin(j.Home); home.Name != "" && fax.Fold(home.Site) != fax.Fold(s.Cluster.Site()) {
+		name, first := d.SiteSender(home, j.Called())
+		from = sender{cmp.Or(s.headerName(home.Site, name), from.name), cmp.Or(first.Number, from.number), first.ID}
+	}
+	public := func(number string) bool { return strings.HasPrefix(number, "+") }
+	from.number = cmp.Or(s.CallerID(line, j), d.CallerID(j, public), from.number)
+	return from
+}
+
+// headerName returns the sender's name of another site. published is that of one of its servers, which
+// may have been down since the site was renamed, or "".
+func (s *Service) headerName(siteID, published string) string {
+	sites, _ := s.Cluster.Ledger().Sites() // as in senderOf
+	site, _ := sites.Find(siteID)
+	if published != "" && !site.HasName(published) {
+		return published
+	}
+	stored := ""
+	values, _, _ := s.Cluster.Ledger().NodeSettings()
+	for _, v := range values { // the cluster's value precedes the site's
+		if v.Name == "HEADER.NAME" && v.Node == "" && (v.Site == "" || site.HasName(v.Site)) {
+			stored = v.Value
+		}
+	}
+	return cmp.Or(stored, site.Name)
 }
 
 // CallerID returns the number that a call for j shows on a channel, or "" for the line's own.

@@ -130,7 +130,8 @@ func (q *Queue) Alive(node string) bool { return slices.Contains(q.Cluster.Prese
 
 // RecordProof stores the details of a call in the ledger, for receipts.
 func (q *Queue) RecordProof(ctx context.Context, c ledger.PutProof) error {
-	c.Proof.From = q.Dialling.Sender(c.Proof.Line)
+	j, _ := q.Cluster.Ledger().Job(c.Job) // the ledger ignores the proof of a deleted job
+	c.Proof.From = q.Dialling.Sender(c.Proof.Line, &j)
 	_, err := q.Cluster.Propose(ctx, c)
 	return err
 }

@@ -14,13 +14,14 @@ import (
 
 func (n *Node) openMonitor() {
 	n.monitor = monitor.New(monitor.Config{
-		Cluster:     n.cluster,
-		Conditions:  &n.conditions,
-		Trunks:      n.trunks.List,
-		Undelivered: n.lines.Undelivered,
-		Expiries:    n.expiries,
-		Inactive:    n.inactive != "",
-		Log:         n.log,
+		Cluster:           n.cluster,
+		Conditions:        &n.conditions,
+		Trunks:            n.trunks.List,
+		Undelivered:       n.lines.Undelivered,
+		Expiries:          n.expiries,
+		LeavesQuorumAlarm: func() bool { return n.mailer != nil && n.mailer.LeavesQuorumAlarm() },
+		Inactive:          n.inactive != "",
+		Log:               n.log,
 	})
 	n.repeat(n.monitor.Tasks()...)
 	n.watchOff()

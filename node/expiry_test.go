@@ -148,8 +148,8 @@ func TestYearOfExpiries(t *testing.T) {
 			alarms = append(alarms, "certificate/"+subject)
 		}
 		wantAlarms(t, admin, alarms...)
-		if mails := len(server.with("Fax alarm:")); mails != len(alarms) {
-			t.Errorf("%d mails announce %d expiries", mails, len(alarms))
+		if mails := server.with("Fax alarm:"); len(mails) > 2 || strings.Count(strings.Join(mails, ""), "\nAlarm: ") != len(alarms) {
+			t.Errorf("these mails announce %d expiries: %q", len(alarms), mails)
 		}
 
 		expired.Store("first", true)

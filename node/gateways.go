@@ -105,6 +105,6 @@ func (n *Node) openOutbox(cfg Config) (err error) {
 		return err
 	}
 	n.stopOnClose(n.outbox.Close)
-	n.repeat(n.outbox.Tasks()...)
+	n.repeat(append(n.outbox.Tasks(), n.mailer.TurnsTask())...)
 	return nil
 }

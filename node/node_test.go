@@ -65,6 +65,12 @@ type testCluster struct {
 
 var names = []string{"north", "south", "west"}
 
+// branchNames are further nodes, which a test may join.
+var (
+	branchNames = []string{"aldwick", "bexley", "catford", "dalston"}
+	allNames    = slices.Concat(names, branchNames)
+)
+
 // inVirtualTime runs a test in virtual time on a simulated network, so that it never waits
 // and does not depend on the machine's speed.
 func inVirtualTime(t *testing.T, as testCluster, test func(t *testing.T, w *testCluster)) {
@@ -88,7 +94,7 @@ func (w *testCluster) host(name string) (network cluster.Network, ip string) {
 	if w.net == nil {
 		return cluster.Machine{}, ground.Address(w.t, "nodes")
 	}
-	at := netip.AddrFrom4([4]byte{127, 0, 1, byte(2 + slices.Index(names, name))})
+	at := netip.AddrFrom4([4]byte{127, 0, 1, byte(2 + slices.Index(allNames, name))})
 	return w.net.Host(at), at.String()
 }
 
@@ -173,7 +179,7 @@ func (w *testCluster) open(name string) {
 	w.t.Helper()
 	network, ip := w.host(name)
 	listen := cmp.Or(w.peer[name], ip+":0")
-	prefix := fmt.Sprintf("0%d0", slices.Index(names, name)+1)
+	prefix := fmt.Sprintf("0%d0", slices.Index(allNames, name)+1)
 	cfg := Config{
 		Cluster: cluster.Options{Dir: w.dirs[name], Name: name, PeerListen: listen, Network: network, IslandAfter: w.after,
 			Logger: slog.New(slog.NewTextHandler(w.log, &slog.HandlerOptions{Level: slog.LevelDebug}))},

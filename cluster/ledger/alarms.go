@@ -149,3 +149,13 @@ func (l *Ledger) ActiveAlarms() (alarms []fax.Alarm, err error) {
 	})
 	return alarms, err
 }
+
+// MailsAlarms reports whether some administrator gets alarms by mail.
+func (l *Ledger) MailsAlarms() (bool, error) {
+	return query(l.view, func(d *delta) bool {
+		return slices.ContainsFunc(d.holders(fax.MayAdminister), func(o owner) bool {
+			m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(o.Name))
+			return m != nil && slices.Contains(m.Notify, fax.MailAlarms)
+		})
+	})
+}

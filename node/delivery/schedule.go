@@ -141,11 +141,12 @@ func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r r
 		if t.recorded || k.InOrder && held[d.Fax()] {
 			continue
 		}
-		held[d.Fax()] = true
 		next := t.next
 		if k.NotBefore != nil && next.IsZero() {
 			next = k.NotBefore(d)
 		}
+		postponed := t.next.IsZero() && next.After(now)
+		held[d.Fax()] = d.Fax() != "" || !postponed // a postponed alarm does not hold up a reminder
 		if late := k.MaxAge > 0 && now.Sub(d.Since()) > k.MaxAge; late && r.failed > 0 && !next.After(now) {
 			return []choice{{Delivery: d, try: t, giveUp: true}}, 0
 		}

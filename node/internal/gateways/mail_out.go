@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/mailout"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -40,14 +42,16 @@ type Mailer struct {
 	// Tested is when the mail settings last passed their test, in Unix nanoseconds.
 	Tested atomic.Int64
 
-	current atomic.Pointer[delivery.Kind]
+	relay       atomic.Pointer[mailout.Relay]
+	place       atomic.Pointer[alarm.Place] // in the current or last outage
+	alarmMailed sync.Map                    // the time of the last alarm mail, by address in lower case
 }
 
 // Use sends the following mails through the server of m.
 func (s *Mailer) Use(m *Mail) {
 	relay := m.relay()
 	relay.Server.Guard = s.NewGuard()
-	s.current.Store(new(s.mailKind(relay)))
+	s.relay.Store(relay)
 }
 
 // LoginPause is the average time between a cluster's attempts with a refused password.
@@ -64,14 +68,26 @@ func (s *Mailer) NewGuard() *mailconn.Guard {
 // Start serves MethodSendsMail, and returns the delivery method for mail. Use must have been called.
 func (s *Mailer) Start() delivery.Kind {
 	rpc.Provide(s.Cluster, MethodSendsMail, func() bool { return s.Settings().Mail.SMTP.Addr != "" })
-	kind := *s.current.Load()
-	kind.Serves = func(t fax.Target) bool { return s.current.Load().Serves(t) }
-	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) {
-		reply, err := s.current.Load().Deliver(ctx, a)
-		s.NoteResult(a.Target().Address, err)
-		return reply, err
-	}
+	s.place.Store(&alarm.Place{})
+	rpc.Provide(s.Cluster, methodIsland, s.describeIsland)
+	kind := s.mailKind(nil)
+	kind.Serves = func(t fax.Target) bool { return s.mailKind(nil).Serves(t) }
+	kind.NotBefore, kind.Deliver = s.notBefore, s.deliver
 	return kind
+}
+
+func (s *Mailer) deliver(ctx context.Context, a delivery.Attempt) (string, error) {
+	to := a.Target().Address
+	companions, err := s.companions(a.Event)
+	if err != nil {
+		return "", err
+	}
+	reply, err := s.mailKind(companions).Deliver(ctx, a)
+	s.NoteResult(to, err)
+	if err == nil && isAlarmMail(a.Event) && !strings.HasPrefix(reply, disclosure.NotSent) {
+		s.noteAlarmMail(ctx, to, companions, reply)
+	}
+	return reply, err
 }
 
 // NoteResult keeps an alarm raised while the mail server fails or refuses this node. Many accept their own
@@ -96,8 +112,9 @@ func RelayAdvice(name string) string {
 	return fmt.Sprintf("the mail server must be set to relay mail from node %s", name)
 }
 
-func (s *Mailer) mailKind(relay *mailout.Relay) delivery.Kind {
-	return relay.Kind(func(a delivery.Attempt) (mailout.Message, error) {
+// mailKind returns the delivery method of the current mail server. Its mail also lists the alarms of companions.
+func (s *Mailer) mailKind(companions []fax.Delivery) delivery.Kind {
+	return s.relay.Load().Kind(func(a delivery.Attempt) (mailout.Message, error) {
 		cfg := s.Settings()
 		zone := cmp.Or(cfg.Zone, time.Local)
 		if to := a.Target().Address; cfg.Mail.MakesFax(to) {
@@ -105,6 +122,9 @@ func (s *Mailer) mailKind(relay *mailout.Relay) delivery.Kind {
 			return mailout.Message{}, delivery.Permanent(err)
 		}
 		m, err := s.composeMail(a, s.WebURL(netip.Addr{}), zone)
+		if len(companions) > 0 {
+			m = mailout.Alarms(append(companions, a.Event), s.WebURL(netip.Addr{}), zone)
+		}
 		m.Date = a.Event.Event.At.Time().In(zone)
 		return m, err
 	})
@@ -119,7 +139,7 @@ func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Locat
 	if err := s.checkEnabled(e, a.Target().Address); err != nil {
 		return m, err
 	}
-	if e.Alarm.ID != "" && a.Event.Repeats == 0 && s.isOutdated(e) {
+	if isAlarmMail(a.Event) && s.isOutdated(e) {
 		return m, mailout.ErrOutdated
 	}
 	e.Fax = cmp.Or(e.AnswerTo, e.Fax) // the mail about an answer shows only the account's own fax

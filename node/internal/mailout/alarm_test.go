@@ -17,3 +17,17 @@ func TestAlarmNamesRemedy(t *testing.T) {
 		}
 	}
 }
+
+// A mail system would drop a repeated mail with further alarms if it had the ID of the earlier one.
+func TestIDOfSharedMailFollowsItsAlarms(t *testing.T) {
+	key := func(ids ...string) string {
+		var all []fax.Delivery
+		for _, id := range ids {
+			all = append(all, fax.Delivery{ID: id, Event: fax.Event{Kind: fax.EventAlarm, Text: id}})
+		}
+		return Alarms(all, "", time.UTC).key
+	}
+	if key("a", "b") != key("b", "a") || key("a", "b") == key("a", "b", "c") {
+		t.Errorf("the IDs are %s, %s and %s", key("a", "b"), key("b", "a"), key("a", "b", "c"))
+	}
+}

@@ -1,6 +1,7 @@
 package mailout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -38,7 +39,7 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 				return "", err
 			}
 			m.To = a.Target().Address
-			response, err := r.Send(ctx, a.UniqueID(), m)
+			response, err := r.Send(ctx, cmp.Or(m.key, a.UniqueID()), m)
 			if kind := a.Event.Event.Kind; err == nil && len(m.PDF) == 0 && (kind == fax.EventReceived || kind == fax.EventAssigned) {
 				response = disclosure.WithoutPages + ": " + response
 			}

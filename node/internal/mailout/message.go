@@ -30,6 +30,7 @@ type Message struct {
 	PDF       []byte // nil for no attachment
 	Refusal   bool   // the mail answers a refused mail
 
+	key      string  // if set, forms the Message-ID: mail systems drop a mail whose ID they have seen, even with more alarms
 	needsPDF bool    // the mail fails if it is too large
 	report   *report // set for a delivery status notification
 }

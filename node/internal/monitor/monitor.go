@@ -50,6 +50,9 @@ type Config struct {
 	Expiries    func() map[string]string // returns expiry.Warnings for the settings in force
 	Inactive    bool
 	Log         *slog.Logger
+
+	// LeavesQuorumAlarm reports whether this island leaves the quorum alarm to another; see alarm.Islands.
+	LeavesQuorumAlarm func() bool
 }
 
 // Monitor starts and ends alarms, as package alarm describes.
@@ -151,6 +154,10 @@ func (m *Monitor) check(ctx context.Context) error {
 	active, err := m.Cluster.Ledger().ActiveAlarms()
 	if err != nil {
 		return err
+	}
+	quorum := fax.AlarmSource{Kind: fax.AlarmQuorum, Node: m.Cluster.Name()}
+	if alone && alarm.IndexActive(active, quorum) < 0 && m.LeavesQuorumAlarm() {
+		delete(s.Faults, quorum)
 	}
 	// An island can change only its own alarms. Another node's still stands for an expiry, whose text is the same everywhere.
 	frozen := func(source fax.AlarmSource) bool { return alone && source.Node != m.Cluster.Name() }

@@ -18,7 +18,7 @@
 //	go run ./test/bench route [-json] [-rules 10000] [-decisions 5000]
 //	go run ./test/bench scale [-json] [-faxes 3000000] [-kills 5]
 //	go run ./test/bench search [-json] [-pages 1000000] [-searches 60] [-rounds 3]
-//	go run ./test/bench sites [-json] [-rows 1,2,3,4,5,6] [-tcp bbr,reno] [-program faxmeshd]
+//	go run ./test/bench sites [-json] [-rows 1,2,3,4,5,6] [-tcp bbr,reno] [-chain] [-servers 40] [-program faxmeshd]
 //	go run ./test/bench web [-json] [-faxes 1000000] [-browsers 200] [-requests 300] [-previous faxmeshd]
 //	go run ./test/bench cluster [-json] [-parts submit,cost,growth,leader,takeover,start] [-nodes 3,1] [-clients 1,16,64]
 //

@@ -35,6 +35,7 @@ type wan struct {
 	servers []*server // the fast sites, then the branches
 	offset  int       // of the servers' host numbers
 	out     io.Writer
+	part    string // names the run in the output and the logs
 
 	begun, joined time.Time
 	scans         uint64 // made so far
@@ -46,7 +47,8 @@ type server struct {
 	*benchNode
 	*netlab.Host
 	*netlab.Access
-	admin *clientlib.Client
+	admin   *clientlib.Client
+	earlier []outputLine // the log of its former processes
 }
 
 func (w *wan) office() *server { return w.servers[0] }
@@ -90,12 +92,28 @@ func (w *wan) startBranches(ctx context.Context) error {
 
 // add starts a server behind the given link, and logs in there.
 func (w *wan) add(ctx context.Context, name, site string, link *netlab.Access, env ...string) error {
-	host, err := netlab.NewHost(w.offset+len(w.servers)+1, w.wire)
+	s, err := w.setUp(ctx, name, site, link)
 	if err != nil {
 		return err
 	}
+	s.env = env
+	if err := w.start(ctx, s); err != nil {
+		return err
+	}
+	if s == w.office() || len(env) > 0 {
+		s.admin, err = w.cluster.login(ctx, len(w.servers)-1)
+	}
+	return err
+}
+
+// setUp creates a server's host, and runs init or join there with the additional flags.
+func (w *wan) setUp(ctx context.Context, name, site string, link *netlab.Access, flags ...string) (*server, error) {
+	host, err := netlab.NewHost(w.offset+len(w.servers)+1, w.wire)
+	if err != nil {
+		return nil, err
+	}
 	if err := host.Within(func() error { return os.WriteFile("/proc/sys/net/ipv4/tcp_congestion_control", []byte(w.tcp), 0) }); err != nil {
-		return fmt.Errorf("%w; is %s in net.ipv4.tcp_allowed_congestion_control?", err, w.tcp)
+		return nil, fmt.Errorf("%w; is %s in net.ipv4.tcp_allowed_congestion_control?", err, w.tcp)
 	}
 	w.wire.Attach(host.Addr, link)
 	s := &server{benchNode: &benchNode{name: name, clients: host.Addr.String() + ":7488"}, Host: host, Access: link}
@@ -104,21 +122,20 @@ func (w *wan) add(ctx context.Context, name, site string, link *netlab.Access, e
 		args = []string{"join", w.office().Addr.String() + ":7487"}
 	}
 	args = append(args, "--name", name, "--site", site, "--token-file", "token", "--advertise", host.Addr.String()+":7487", "--client-advertise", s.clients)
-	if err := w.tool(ctx, s, args...); err != nil {
-		return err
-	}
-	w.cluster.env = env
-	if s.proc, err = w.cluster.runBy(func(cmd *exec.Cmd) error { return host.Within(cmd.Start) }, "run", "--data", name); err != nil {
-		return err
+	if err := w.tool(ctx, s, append(args, flags...)...); err != nil {
+		return nil, err
 	}
 	w.servers, w.cluster.all = append(w.servers, s), append(w.cluster.all, s.benchNode)
-	if err := s.proc.wait(ctx, "ready: ", 2*nodeReady); err != nil {
+	return s, nil
+}
+
+// start starts a server, and waits until it is ready.
+func (w *wan) start(ctx context.Context, s *server) (err error) {
+	s.earlier, w.cluster.env = s.log(), s.env
+	if s.proc, err = w.cluster.runBy(func(cmd *exec.Cmd) error { return s.Within(cmd.Start) }, "run", "--data", s.name); err != nil {
 		return err
 	}
-	if s == w.office() || len(env) > 0 {
-		s.admin, err = w.cluster.login(ctx, len(w.servers)-1)
-	}
-	return err
+	return s.proc.wait(ctx, "ready: ", 2*nodeReady)
 }
 
 // tool runs a faxmeshd command on a server.
@@ -134,9 +151,12 @@ func (w *wan) tool(ctx context.Context, s *server, args ...string) error {
 }
 
 func (s *server) log() []outputLine {
+	if s.proc == nil {
+		return s.earlier
+	}
 	s.proc.mu.Lock()
 	defer s.proc.mu.Unlock()
-	return s.proc.lines
+	return slices.Concat(s.earlier, s.proc.lines)
 }
 
 func (w *wan) saveLogs() (err error) {
@@ -148,7 +168,7 @@ func (w *wan) saveLogs() (err error) {
 		for _, l := range s.log() {
 			fmt.Fprintf(&text, "%5.1f %s\n", l.at.Sub(w.begun).Seconds(), l.line)
 		}
-		err = errors.Join(err, os.WriteFile(filepath.Join(w.logs, w.tcp+"-"+s.name+".log"), []byte(text.String()), 0o644))
+		err = errors.Join(err, os.WriteFile(filepath.Join(w.logs, w.part+"-"+s.name+".log"), []byte(text.String()), 0o644))
 	}
 	return err
 }

@@ -107,7 +107,7 @@ func (w *wan) scanAtBranch(ctx context.Context) error {
 	}
 	w.logf("%d kB with %d kB of pages accepted after %.0f ms; conversion %.0f ms, plain copy %.0f ms", len(file)/1000, job.Fax.Size/1000, ms(took), ms(w.conversion), ms(plain))
 	w.report(rowScanTime, atMost("scan at a branch / (conversion + plain copy)", ms(took)/ms(w.conversion+plain), 1.5))
-	if slices.Max(w.rows) == rowScanTime {
+	if !w.wants(thinRows[1:]...) {
 		return nil
 	}
 	size := int64(len(file)) + job.Fax.Size

@@ -109,6 +109,7 @@ var bounded = map[string]time.Duration{
 	"cut-one": hungLeader, "cut-leader": hungLeader, "cut-minority": hungLeader, "island": hungLeader,
 	"no-udp": hungLeader, "hostile": hungLeader,
 	"half-cut": anyMajority, "lost-hand-over": anyMajority, "remove-cut-off": anyMajority, "year-away": anyMajority,
+	"stop-beside-absent": hungLeader, "branches-fail": deadLeader,
 	"slow-backup": anyMajority, "slow-fetch": anyMajority,
 }
 

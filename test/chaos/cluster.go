@@ -82,6 +82,11 @@ func (c *cluster) addNode(ctx context.Context, program, token, at string) error 
 	if err := n.tool(args...); err != nil {
 		return err
 	}
+	if n.isBranch() {
+		if err := c.declareBranch(ctx, n.site); err != nil {
+			return err
+		}
+	}
 	if n.disk, err = newDisk(n.data()); err != nil {
 		return err
 	}
@@ -217,12 +222,14 @@ func (c *cluster) followers() (others []*node) {
 
 // everyNodeCommits waits until each node is ready and commits a write for a client that
 // knows only that node's address.
-func (s *injector) everyNodeCommits(ctx context.Context) error {
+func (s *injector) everyNodeCommits(ctx context.Context) error { return allCommit(ctx, s.nodes) }
+
+func allCommit(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recoverTime)
 	defer cancel()
-	errs := make([]error, len(s.nodes))
+	errs := make([]error, len(nodes))
 	var all sync.WaitGroup
-	for i, n := range s.nodes {
+	for i, n := range nodes {
 		all.Go(func() {
 			if errs[i] = n.awaitReady(ctx); errs[i] == nil {
 				errs[i] = n.awaitCommit(ctx)
@@ -252,7 +259,7 @@ func (c *cluster) awaitVoters(ctx context.Context) error {
 				}
 			}
 		}
-		if voters == votersOf(len(c.nodes)) {
+		if voters == votersOf(len(mainNodes(c.nodes))) {
 			return nil
 		}
 		if !pause(ctx, probeEvery) {

@@ -65,6 +65,8 @@ type member struct {
 	Fingerprint string `json:"fingerprint"`
 }
 
+func (m member) votes() bool { return m.Role == "leader" || m.Role == "voter" }
+
 // report returns the cluster status as seen by n.
 func (s *injector) report(n *node) (r report, err error) {
 	output, err := n.command("status", "--data", n.data(), "--json")
@@ -77,7 +79,7 @@ func (s *injector) report(n *node) (r report, err error) {
 // voters returns the number of voters, including the leader.
 func (r report) voters() (count int) {
 	for _, m := range r.Members {
-		if m.Role == "leader" || m.Role == "voter" {
+		if m.votes() {
 			count++
 		}
 	}
@@ -94,7 +96,7 @@ func (r report) find(name string) (member, bool) {
 	return member{}, false
 }
 
-// votersOf returns the expected number of voters in a cluster of the given size.
+// votersOf returns the expected number of voters among the given number of main nodes.
 func votersOf(nodes int) int {
 	switch {
 	case nodes < 3:
@@ -106,7 +108,7 @@ func votersOf(nodes int) int {
 }
 
 // settled waits until node at shows exactly the given members, all up, with the expected
-// number of voters.
+// number of voters and none at a branch.
 func (s *injector) settled(ctx context.Context, at *node, members []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, recoverTime)
 	defer cancel()
@@ -129,11 +131,15 @@ func (r report) fits(members []*node) error {
 		return fmt.Errorf("%d members, want %d: %v", len(r.Members), len(members), r.Members)
 	}
 	for _, n := range members {
-		if m, ok := r.find(n.name); !ok || m.State != "up" || m.Ledger == "differs" {
+		m, ok := r.find(n.name)
+		if !ok || m.State != "up" || m.Ledger == "differs" {
 			return fmt.Errorf("node %s is %+v", n.name, m)
 		}
+		if n.isBranch() && m.votes() {
+			return fmt.Errorf("%s votes, although it is at a branch: %v", n.name, r.Members)
+		}
 	}
-	if have, want := r.voters(), votersOf(len(members)); have != want {
+	if have, want := r.voters(), votersOf(len(mainNodes(members))); have != want {
 		return fmt.Errorf("%d of %d nodes are voters, want %d: %v", have, len(members), want, r.Members)
 	}
 	return nil

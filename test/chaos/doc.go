@@ -3,7 +3,7 @@
 // Command chaos injects faults into a cluster of real faxmeshd processes under client load,
 // heals it, and checks that no fax was lost or sent twice.
 //
-//	go run ./test/chaos [-nodes 2|3|5] [-duration 60s] [-seed S] [-faults LIST] [-each] [-json]
+//	go run ./test/chaos [-nodes 2|3|5] [-branches N] [-duration 60s] [-seed S] [-faults LIST] [-each] [-json]
 //
 // Each node runs in its own network namespace, on a simulated network that can drop, delay,
 // throttle or cut traffic in each direction. Its file system is small enough to fill, and
@@ -54,6 +54,15 @@
 // restarts and dropped calls:
 //
 //	go run ./test/chaos -nodes 2 -each
+//
+// The fault stop-beside-absent kills or freezes as many main nodes as the quorum can spare, and then stops
+// and restarts each other main node in turn. Writes must continue.
+//
+// -branches adds nodes at branches, and leaves out the faults that assume that any node may vote. After each
+// fault, the main nodes must have all votes again within a minute. With one or two main nodes, a branch has to
+// borrow the vote during a stop. The fault branches-fail kills all branches at once:
+//
+//	go run ./test/chaos -nodes 3 -branches 2 -each -faults stop-beside-absent,branches-fail,absent-stopped-leader
 //
 // With -sites the only fault is the permanent loss of the first site, during calls. Every
 // accepted and every filed fax must then open at every other node; site_loss has the counts:

@@ -15,9 +15,6 @@ import (
 // absenceTime is how long a node is out of service. It exceeds every timeout that decides on a peer.
 const absenceTime = 25 * time.Second
 
-// faultsOfTwo selects the faults that suit a cluster of two. The others assume a majority without the faulty node.
-const faultsOfTwo = "absent-*,kill-*,line-drops,restart-each"
-
 // absence takes a node out of service, and returns the function that brings it back.
 type absence func(ctx context.Context, s *injector, n *node) (end func() error, err error)
 

@@ -36,15 +36,26 @@ func processFaults() []fault {
 
 // kill kills nodes with SIGKILL and restarts them.
 func (s *injector) kill(nodes ...*node) (string, error) {
+	return names(nodes), whileDead(nodes, sleeping(s.between(0, deadMost)))
+}
+
+// whileDead kills nodes, calls do and restarts them.
+func whileDead(nodes []*node, do func() error) error {
 	for _, n := range nodes {
 		n.kill()
 	}
-	time.Sleep(s.between(0, deadMost)) // downtime
-	var errs []error
+	errs := []error{do()}
 	for _, n := range nodes {
 		errs = append(errs, n.start())
 	}
-	return names(nodes), errors.Join(errs...)
+	return errors.Join(errs...)
+}
+
+func sleeping(d time.Duration) func() error {
+	return func() error {
+		time.Sleep(d)
+		return nil
+	}
 }
 
 // caller waits until a node is in a call and returns the node and its line.
@@ -98,17 +109,22 @@ func (s *injector) frozenTime() time.Duration {
 }
 
 func (s *injector) freezeFor(lasted time.Duration, nodes ...*node) (string, error) {
+	return fmt.Sprintf("%s for %v", names(nodes), lasted.Round(time.Millisecond)), s.whileFrozen(nodes, sleeping(lasted))
+}
+
+// whileFrozen suspends nodes, calls do and resumes them.
+func (s *injector) whileFrozen(nodes []*node, do func() error) error {
 	var errs []error
 	for _, n := range nodes {
 		errs = append(errs, n.signal(syscall.SIGSTOP))
 	}
 	begun := s.history.now()
-	time.Sleep(lasted)
+	errs = append(errs, do())
 	for _, n := range nodes {
 		errs = append(errs, n.signal(syscall.SIGCONT))
 		s.history.add(func(h *history) { h.late = append(h.late, stall{At: begun, By: h.now() - begun, Node: n.name}) })
 	}
-	return fmt.Sprintf("%s for %v", names(nodes), lasted.Round(time.Millisecond)), errors.Join(errs...)
+	return errors.Join(errs...)
 }
 
 // freezeTwo freezes two nodes, a majority of three. Another node must still accept faxes.

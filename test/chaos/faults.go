@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,27 @@ var errCannot = errors.New("cannot be injected")
 // allFaults returns every fault.
 func allFaults() []fault {
 	return slices.Concat(processFaults(), networkFaults(), twiceFaults(), diskFaults(), clusterFaults(), memberFaults(), identityFaults(), clockFaults(), upgradeFaults(), divergentLogFaults(),
-		leaderFaults(), siteFaults(), tunnelFaults(), yearsFaults(), readerFaults(), slowFaults(), lastingFaults(), absenceFaults())
+		leaderFaults(), siteFaults(), tunnelFaults(), yearsFaults(), readerFaults(), slowFaults(), lastingFaults(), absenceFaults(), voteFaults())
+}
+
+// suitable returns the faults that suit a cluster of main nodes and branches.
+func suitable(mains, branches int) []fault {
+	const (
+		always     = "absent-*,kill-*,line-drops,restart-each" // the others assume a majority without the faulty node
+		ofBranches = ",stop-beside-absent,branches-fail"
+		ofMajority = ",power-*,freeze-one,freeze-leader,cut-one,cut-leader,half-cut,island,lost-hand-over" // the rest assume that any node may vote
+	)
+	list := always
+	switch {
+	case branches > 0 && mains >= 3:
+		list += ofBranches + ofMajority
+	case branches > 0:
+		list += ofBranches
+	case mains >= 3:
+		return slices.DeleteFunc(allFaults(), func(f fault) bool { return f.name == "branches-fail" })
+	}
+	faults, _ := choose(allFaults(), list) // the list is valid
+	return faults
 }
 
 // uncoveredRows lists the rows that have no fault, with the reason.
@@ -146,7 +167,7 @@ func (s *injector) perform(ctx context.Context, steps []step, hurry bool) (playe
 		}
 		played[f.name]++
 		s.history.add(func(h *history) { h.faults = append(h.faults, e) })
-		if err := s.awaitAllReady(ctx); err != nil {
+		if err := cmp.Or(s.awaitAllReady(ctx), s.awaitNoBranchVote(ctx)); err != nil {
 			return played, notRun, fmt.Errorf("after %s (%s): %w", f.name, what, err)
 		}
 		if !pause(ctx, f.calm) || ctx.Err() != nil {

@@ -27,9 +27,10 @@ const (
 
 // options holds the command-line flags.
 type options struct {
-	nodes    int
+	nodes    int // including branches
+	branches int
 	layout   string
-	sites    []string // of each node, from layout
+	sites    []string // of each node, from layout or branches
 	duration time.Duration
 	seed     uint64
 	faults   string
@@ -55,7 +56,8 @@ func main() {
 func parse(args []string, errs io.Writer) (o options, list bool, err error) {
 	f := flag.NewFlagSet("chaos", flag.ContinueOnError)
 	f.SetOutput(errs)
-	f.IntVar(&o.nodes, "nodes", 3, "number of nodes: 2, 3 or 5")
+	f.IntVar(&o.nodes, "nodes", 3, "number of nodes: 2, 3 or 5; with -branches also 1")
+	f.IntVar(&o.branches, "branches", 0, "number of further nodes, up to 4, each at a branch")
 	f.StringVar(&o.layout, "sites", "", "nodes per site, such as 2+1+1; the only fault is then the loss of the first site, after -duration")
 	f.DurationVar(&o.duration, "duration", time.Minute, "inject as many faults as typically take this long")
 	f.Uint64Var(&o.seed, "seed", 1, "random seed for faults and workload")
@@ -73,14 +75,19 @@ func parse(args []string, errs io.Writer) (o options, list bool, err error) {
 	if err := f.Parse(args); err != nil {
 		return o, list, err
 	}
-	if f.NArg() > 0 || !slices.Contains([]int{2, 3, 5}, o.nodes) || o.duration <= 0 || o.cycles < 0 || o.speed < 1 || o.speed > 100 || o.hangs < time.Second {
-		return o, list, errors.New("usage: chaos [-nodes 2|3|5] [-duration D] [-seed S] [-faults LIST] [-json]; see -h")
+	validSize := slices.Contains([]int{1, 2, 3, 5}, o.nodes) && o.branches >= 0 && o.branches <= maxBranches && o.nodes+o.branches > 1
+	if f.NArg() > 0 || !validSize || o.duration <= 0 || o.cycles < 0 || o.speed < 1 || o.speed > 100 || o.hangs < time.Second {
+		return o, list, errors.New("usage: chaos [-nodes 2|3|5] [-branches N] [-duration D] [-seed S] [-faults LIST] [-json]; see -h")
 	}
 	if o.layout != "" {
-		if o.faults != "" || o.each || o.cycles > 0 {
-			return o, list, errors.New("-sites excludes -faults, -each and -cycles")
+		if o.faults != "" || o.each || o.cycles > 0 || o.branches > 0 {
+			return o, list, errors.New("-sites excludes -branches, -faults, -each and -cycles")
 		}
 		o.sites, err = parseSites(o.layout)
+		o.nodes = len(o.sites)
+	}
+	if o.branches > 0 {
+		o.sites = sitesWithBranches(o.nodes, o.branches)
 		o.nodes = len(o.sites)
 	}
 	return o, list, err

@@ -3,38 +3,66 @@
 package main
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 )
 
+// viewOf parses the conditions of main nodes and, after a space, of branches: w is working, s stopped and
+// f failed. The first node leads. Each cut is a one-way link.
+func viewOf(text string, cuts ...[2]int) view {
+	mains, branches, _ := strings.Cut(text, " ")
+	v := view{mains: len(mains), reach: func(i, j int) bool { return !slices.Contains(cuts, [2]int{i, j}) }}
+	for _, letter := range mains + branches {
+		v.nodes = append(v.nodes, map[rune]condition{'w': working, 's': stopped, 'f': failed}[letter])
+	}
+	return v
+}
+
 func TestQuorumPossible(t *testing.T) {
 	type way = [2]int
 	for _, c := range []struct {
-		why   string
-		works []bool
-		cut   []way
-		want  bool
+		why  string
+		view view
+		want bool
 	}{
-		{"one node", []bool{true}, nil, true},
-		{"two of three are frozen", []bool{false, false, true}, nil, false},
-		{"two of three work", []bool{true, false, true}, nil, true},
-		{"two of five are frozen", []bool{false, false, true, true, true}, nil, true},
-		{"three of five are", []bool{false, false, false, true, true}, nil, false},
-		{"nobody hears anybody", []bool{true, true, true}, []way{{0, 1}, {1, 2}, {2, 0}}, false},
-		{"two reach each other by way of the third", []bool{true, true, true}, []way{{0, 1}, {1, 0}}, true},
-		{"which is frozen", []bool{true, true, false}, []way{{0, 1}, {1, 0}}, false},
-		{"of two one votes, and may be the one that works", []bool{true, false}, nil, true},
-		{"there is no node", nil, nil, false},
+		{"one node", viewOf("w"), true},
+		{"two of three are frozen", viewOf("ffw"), false},
+		{"two of three work", viewOf("wfw"), true},
+		{"two of five are frozen", viewOf("ffwww"), true},
+		{"three of five are", viewOf("fffww"), false},
+		{"nobody hears anybody", viewOf("www", way{0, 1}, way{1, 2}, way{2, 0}), false},
+		{"two reach each other by way of the third", viewOf("www", way{0, 1}, way{1, 0}), true},
+		{"which is frozen", viewOf("wwf", way{0, 1}, way{1, 0}), false},
+		{"of two only the leader votes", viewOf("wf"), true},
+		{"and has failed", viewOf("fw www"), false},
+		{"branches are not needed", viewOf("wwf ffff"), true},
+		{"and do not count", viewOf("wff wwww"), false},
+		{"but may relay", viewOf("wwf w", way{0, 1}), true},
+		{"there is no node", viewOf(""), false},
 	} {
-		got := quorumPossible(c.works, func(i, j int) bool {
-			for _, w := range c.cut {
-				if w == (way{i, j}) {
-					return false
-				}
-			}
-			return true
-		})
-		if got != c.want {
+		if got := c.view.quorumPossible(); got != c.want {
+			t.Errorf("%s: %v", c.why, got)
+		}
+	}
+}
+
+func TestPlannedStopKeepsQuorum(t *testing.T) {
+	for _, c := range []struct {
+		why         string
+		before, now view
+		want        bool
+	}{
+		{"a stop beside an absent node", viewOf("wwf"), viewOf("swf"), true},
+		{"a crash there", viewOf("wwf"), viewOf("fwf"), false},
+		{"a crash after the stop", viewOf("sww w"), viewOf("sfw w"), false},
+		{"a branch borrows the vote", viewOf("w w"), viewOf("s w"), true},
+		{"no node is left", viewOf("wf"), viewOf("sf"), false},
+		{"the vote cannot reach its successor", viewOf("ww"), viewOf("sw", [2]int{0, 1}), false},
+		{"nothing was stopped", viewOf("wff"), viewOf("wff"), false},
+	} {
+		if got := c.now.keepsQuorumOf(c.before); got != c.want {
 			t.Errorf("%s: %v", c.why, got)
 		}
 	}

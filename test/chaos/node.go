@@ -49,6 +49,7 @@ type node struct {
 
 	mu      sync.Mutex
 	frozen  bool
+	stopped bool     // by SIGTERM, and not started since
 	proc    *process // nil before the first start
 	output  []string // latest output lines, across restarts
 	away    bool     // do not restart the process
@@ -128,7 +129,7 @@ func (n *node) startLocked(env ...string) error {
 		return err
 	}
 	p := &process{cmd: cmd, ready: make(chan struct{}), ended: make(chan struct{})}
-	n.proc, n.frozen = p, false
+	n.proc, n.frozen, n.stopped = p, false, false
 	go n.supervise(p, out)
 	return nil
 }
@@ -250,7 +251,7 @@ func (n *node) signal(s syscall.Signal) error {
 // stop sends SIGTERM and waits for the exit.
 func (n *node) stop(within time.Duration) error {
 	n.mu.Lock()
-	n.away = true
+	n.away, n.stopped = true, true
 	p := n.proc
 	if p != nil {
 		p.wanted = true

@@ -66,7 +66,10 @@ func (s *summary) print(out io.Writer, o options) {
 // play creates a cluster, injects faults and runs the checks. The summary is never nil.
 func play(ctx context.Context, o options, errs io.Writer) (s *summary, err error) {
 	s = &summary{course: course{Nodes: o.nodes, Seed: o.seed, Faults: map[string]int{}, NotRun: map[string]string{}}, verdict: verdict{Violations: []string{}}}
-	s.Repeat = fmt.Sprintf("go run ./test/chaos -nodes %d -duration %v -seed %d -speed %g", o.nodes, o.duration, o.seed, o.speed)
+	s.Repeat = fmt.Sprintf("go run ./test/chaos -nodes %d -duration %v -seed %d -speed %g", o.nodes-o.branches, o.duration, o.seed, o.speed)
+	if o.branches > 0 {
+		s.Repeat += fmt.Sprint(" -branches ", o.branches)
+	}
 	if o.faults != "" {
 		s.Repeat += " -faults '" + o.faults + "'"
 	}
@@ -79,11 +82,7 @@ func play(ctx context.Context, o options, errs io.Writer) (s *summary, err error
 	if o.cycles > 0 {
 		s.Repeat += fmt.Sprint(" -cycles ", o.cycles)
 	}
-	possible := allFaults()
-	if o.nodes == 2 {
-		possible, _ = choose(possible, faultsOfTwo) // the list is valid
-	}
-	chosen, err := choose(possible, o.faults)
+	chosen, err := choose(suitable(o.nodes-o.branches, o.branches), o.faults)
 	if err != nil {
 		return s, err
 	}

@@ -18,7 +18,7 @@ func (r Report) PageWarnings() (warnings []string) {
 		switch {
 		case away >= 0 && r.At.Time().Sub(r.Members[away].Since.Time()) < rebootTime:
 			w = fmt.Sprintf("if server %s is restarting, wait a few minutes for it to return", r.Members[away].Name)
-		case len(r.Members) == 2 && slices.Contains(aboutVotes, w):
+		case (len(r.Members) == 2 || r.hasBranches() && r.mainServers() < 3) && slices.Contains(aboutVotes, w):
 			continue
 		case len(r.Members) == 2 && w == oneVoterWarning:
 			w = "with only two servers, a sudden failure of one can hold up waiting faxes and changes to settings until it returns"

@@ -61,6 +61,7 @@ func (r *Report) warn(kind fax.AlarmKind, node, subject, text string) {
 type Member struct {
 	Name       string       `json:"name"`
 	Site       string       `json:"site,omitempty"`
+	Branch     bool         `json:"branch,omitempty"` // its site is a branch
 	Role       members.Role `json:"role"`
 	State      string       `json:"state"` // "up", "away" or "leaving"
 	Since      fax.Millis   `json:"since"` // when the reporting node last saw it come up or go down
@@ -109,7 +110,7 @@ func (r Report) Advice() (warnings []string) {
 		if m.Ledger == position.Differs {
 			differ = append(differ, m.Name)
 		}
-		if m.Role == members.Voter || m.Role == members.Leader {
+		if m.votes() {
 			voters++
 			if m.State != "away" {
 				up++
@@ -125,12 +126,13 @@ func (r Report) Advice() (warnings []string) {
 		warn("the ledger of %s differs from that of %s: one of the two machines is failing, or they apply a change differently; see faxmesh admin alarm list", name, r.Node)
 	}
 	switch {
+	case voters == 1 && r.hasBranches() && r.mainServers() < 3: // BranchWarnings gives the reason
 	case len(r.Members) > 1 && voters == 1:
 		warn(oneVoterWarning)
 	case !r.Island && voters > 1 && up <= voters/2+1 && up < voters:
 		warn("%d of %d voters are up: losing one more loses the quorum", up, voters)
 	}
-	return append(warnings, r.siteWarnings()...)
+	return slices.Concat(warnings, r.BranchWarnings(), r.siteWarnings())
 }
 
 // NoUDP returns a warning for each node that the node self cannot reach over UDP. addrs maps
@@ -193,7 +195,7 @@ func NoLine(self string, detours map[string]string) (warnings []string) {
 // Of returns a member's entry in the cluster status report. changedAt is when the member last
 // came up or went down.
 func Of(m members.Status, counts presence.Count, changedAt fax.Millis) Member {
-	r := Member{Name: m.Name, Site: m.Site, Role: m.Role(), State: "away", Since: changedAt, NoVote: m.NoVote,
+	r := Member{Name: m.Name, Site: m.Site, Branch: m.Branch, Role: m.Role(), State: "away", Since: changedAt, NoVote: m.NoVote,
 		PeerAddr: m.PeerAddr, ClientAddr: m.ClientAddr, Fingerprint: m.Fingerprint,
 		Lines: counts.Lines, Calls: counts.Calls, Sessions: counts.Sessions}
 	switch {

@@ -4,22 +4,25 @@ import (
 	"fmt"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/members"
 )
 
 // siteWarnings returns warnings about what the loss of one site would cost. A cluster with
 // a single site gets none.
 func (r Report) siteWarnings() (warnings []string) {
 	votes, voters := map[string]int{}, 0
-	candidates := map[string]bool{} // sites with a node that may vote
+	main := map[string]bool{}
+	candidates := map[string]bool{} // main sites with a node that may vote
 	sites := map[string]string{}    // spelling, by folded name
 	for _, m := range r.Members {
 		site := fax.Fold(m.Site)
 		sites[site] = m.Site
-		if !m.NoVote {
+		if !m.Branch {
+			main[site] = true
+		}
+		if !m.Branch && !m.NoVote {
 			candidates[site] = true
 		}
-		if m.Role == members.Voter || m.Role == members.Leader {
+		if m.votes() {
 			votes[site]++
 			voters++
 		}
@@ -38,8 +41,10 @@ func (r Report) siteWarnings() (warnings []string) {
 		switch {
 		case len(candidates) > 2:
 			remedy = "set [NODE] VOTE=0 on all but one node there, or add nodes at the other sites"
-		case len(sites) > 2:
+		case len(main) > 2:
 			remedy = "let nodes at three sites vote ([NODE] VOTE)"
+		case r.hasBranches():
+			remedy = "make three sites main sites"
 		}
 		warnings = append(warnings, fmt.Sprintf("the quorum depends on %s, with %d of %d voters: without that site the others accept only an island's work; %s", where, n, voters, remedy))
 	}

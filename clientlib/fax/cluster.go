@@ -121,6 +121,11 @@ type NodeStatus struct {
 	Alone Millis `msgpack:"al,omitempty" json:"alone,omitempty"`
 	// FormerSiteNames lists the earlier names of the node's site, which are still accepted.
 	FormerSiteNames []string `msgpack:"fs,omitempty" json:"former_site_names,omitempty"`
+	// Branch is set if the node's site is a branch.
+	Branch bool `msgpack:"br,omitempty" json:"branch,omitempty"`
+	// Release is the release with which the node last ran, without its patch number, such as "0.9".
+	// It is "" if the responding node does not know that release.
+	Release string `msgpack:"re,omitempty" json:"release,omitempty"`
 }
 
 // MaxShipped is the maximum number of settings that a node distributes to its clients.

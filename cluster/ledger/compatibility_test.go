@@ -114,3 +114,9 @@ func TestDowngradeIsRejected(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestSupportedReleasesHaveNames(t *testing.T) {
+	if previous, newest := ReleaseOf(Floor), ReleaseOf(Newest); previous == "" || newest == "" || previous == newest {
+		t.Errorf("the previous release is %q, and this one %q", previous, newest)
+	}
+}

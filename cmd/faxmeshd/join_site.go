@@ -19,6 +19,7 @@ func (a *app) chooseSite(s *setup) error {
 	for i, site := range s.sites {
 		fmt.Fprintf(a.Err, "  %d  %s\n", i+1, site.Name)
 	}
+	fmt.Fprintln(a.Err, "  (A new site is a main site. For a branch, first run faxmesh admin token --branch NAME.)")
 	return a.ask(question{"Site: its number, or the name of a new site", &s.site, "", func() error {
 		n, notNumber := strconv.Atoi(s.site)
 		_, known := s.sites.Find(s.site)

@@ -2,7 +2,9 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +20,7 @@ func (a *app) nodesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "nodes",
 		Short: "List servers and their lines",
+		Long:  "List servers and their lines. At a terminal and with --json, each server has its site and version.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
@@ -37,14 +40,22 @@ func (a *app) nodesCommand() *cobra.Command {
 }
 
 func (a *app) showNodes(nodes []fax.NodeStatus) error {
+	head := "NODE STATE ROLE CLIENT-ADDRESS CLUSTER-ADDRESS LINES CALLS LOGINS DISK"
+	if a.Lively() { // scripts count the columns
+		head = strings.Replace(head, "NODE", "NODE SITE VERSION", 1)
+	}
 	var rows, lines [][]string
 	for _, n := range nodes {
-		rows = append(rows, []string{n.Node.Name, nodeState(n), nodeRole(n), n.Node.ClientAddr, n.Node.PeerAddr, strconv.Itoa(len(n.Lines)), strconv.Itoa(n.Calls), strconv.Itoa(n.Sessions), nodeDisk(n)})
+		row := []string{n.Node.Name, nodeState(n), nodeRole(n), n.Node.ClientAddr, n.Node.PeerAddr, strconv.Itoa(len(n.Lines)), strconv.Itoa(n.Calls), strconv.Itoa(n.Sessions), nodeDisk(n)}
+		if a.Lively() {
+			row = slices.Insert(row, 1, nodeSite(n), n.Release)
+		}
+		rows = append(rows, row)
 		for _, l := range n.Lines {
 			lines = append(lines, []string{l.Node, l.Name, l.Kind, l.Number, l.Summary(), cli.FormatTime(l.Since), l.Job})
 		}
 	}
-	if err := a.Table("No nodes.", "NODE STATE ROLE CLIENT-ADDRESS CLUSTER-ADDRESS LINES CALLS LOGINS DISK", rows); err != nil {
+	if err := a.Table("No nodes.", head, rows); err != nil {
 		return err
 	}
 	fmt.Fprintln(a.Out)
@@ -76,6 +87,13 @@ func nodeDisk(n fax.NodeStatus) string {
 	return fmt.Sprintf("%d%% %s", n.Disk, n.Room)
 }
 
+func nodeSite(n fax.NodeStatus) string {
+	if n.Branch {
+		return n.Node.Site + " (branch)"
+	}
+	return n.Node.Site
+}
+
 func nodeState(n fax.NodeStatus) string {
 	if n.Alive {
 		return "up"
@@ -99,16 +117,25 @@ func nodeRole(n fax.NodeStatus) string {
 
 func (a *app) joinTokenCommand() *cobra.Command {
 	var uses, hours int
+	var branch string
 	cmd := &cobra.Command{
 		Use:     "token",
 		Short:   "Create a join token for adding servers",
-		Example: "  faxmesh admin token --uses 2 --hours 1",
+		Example: "  faxmesh admin token --uses 2 --hours 1\n  faxmesh admin token --branch Ashby",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if uses < 1 || hours < 1 {
 				return terminal.Usagef("--uses and --hours must be at least 1")
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				join := "sudo faxmeshd join"
+				if cmd.Flags().Changed("branch") {
+					edit := fax.SettingEdit{Name: fax.BranchSetting, Site: branch, Value: "1"}
+					if _, err := c.ChangeSettings(cmd.Context(), []fax.SettingEdit{edit}); err != nil {
+						return err
+					}
+					join += " --site '" + terminal.Clean(branch) + "'"
+				}
 				token, err := c.NewToken(cmd.Context(), uses, hours)
 				if err != nil {
 					return err
@@ -122,13 +149,14 @@ func (a *app) joinTokenCommand() *cobra.Command {
 						at = terminal.Clean(n.Node.PeerAddr)
 					}
 				}
-				fmt.Fprintf(a.Err, "On the new machine, run:\n  sudo faxmeshd join --token TOKEN %s\n", at)
+				fmt.Fprintf(a.Err, "On the new machine, run:\n  %s --token TOKEN %s\n", join, at)
 				return nil
 			})
 		},
 	}
 	cmd.Flags().IntVar(&uses, "uses", 1, "number of servers that can join with the token")
 	cmd.Flags().IntVar(&hours, "hours", 24, "hours until the token expires")
+	cmd.Flags().StringVar(&branch, "branch", "", "make this site a branch before its server joins; other sites are main sites")
 	return cmd
 }
 

@@ -331,7 +331,7 @@ func (w *ward) targets(r route) []string {
 	switch {
 	case strings.HasPrefix(r.pattern, "/calls/"):
 		values["{id}"] = w.calls
-	case strings.HasPrefix(r.pattern, "/admin/destination/"):
+	case strings.HasPrefix(r.pattern, "/admin/destination/"), strings.HasPrefix(r.pattern, "/admin/site/"):
 		values["{id}"] = values["{name}"]
 	case r.method == "GET" && !strings.Contains(r.pattern, "{id}"): // one at a time, because the API refuses unknown parameters
 		queries = append(queries, "?search="+patient, "?words="+patient, "?all=1", "?department=psychiatry", "?name=clerk", "?who=clerk",

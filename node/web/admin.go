@@ -155,7 +155,7 @@ func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
 	s := serverRow{Name: n.Node.Name, Site: n.Node.Site, State: goodBadge(l.T("Online")), Away: !n.Alive}
 	switch {
 	case n.Alone != 0:
-		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("Disconnected from the other servers since %s", l.ShortTime(n.Alone.Time()))}
+		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("No quorum since %s", l.ShortTime(n.Alone.Time()))}
 	case !n.Alive:
 		s.State = badge{Colour: "bad", Sign: "cut", Text: l.T("Not responding")}
 	case cannotStore(n):

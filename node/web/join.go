@@ -23,6 +23,7 @@ type joinPage struct {
 	Command string // with a new token, which is shown only once
 	Hours   int
 	Sites   []option
+	Kinds   []siteKind
 	Tokens  []joinRow
 	Form    form
 }
@@ -46,7 +47,7 @@ func (r *request) renderJoin(code int, f form, token string) error {
 	if err != nil {
 		return err
 	}
-	p := joinPage{Hours: joinHours, Sites: optionsOf(r.siteNames()...), Form: f}
+	p := joinPage{Hours: joinHours, Sites: optionsOf(r.siteNames()...), Kinds: []siteKind{mainSite, branchSite}, Form: f}
 	if i := slices.IndexFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == r.cfg.Node }); i >= 0 && token != "" {
 		p.Command = joinCommand(token, r.field("site"), nodes[i].Node.PeerAddr, fmt.Sprint(r.Context().Value(http.LocalAddrContextKey)))
 	}
@@ -106,13 +107,36 @@ func (r *request) joinAction() error {
 		if err := cmp.Or(usesErr, hoursErr); err != nil {
 			return err
 		}
-		if site := r.field("site"); site != "" {
-			if err := naming.CheckSite(site); err != nil {
-				return err
-			}
+		if err := r.prepareSite(r.field("site"), r.field("kind")); err != nil {
+			return err
 		}
 		token, err = r.visit.NewToken(r.Context(), cmp.Or(uses, 1), cmp.Or(hours, joinHours))
 		return err
 	}}
 	return r.runAction(actions, joinPath, func(code int, f form) error { return r.renderJoin(code, f, token) })
+}
+
+// prepareSite stores the kind of the site that a server is about to join. kind is "main", "branch", or
+// "" to keep that of an existing site. Without a name, the join asks for the site.
+func (r *request) prepareSite(name, kind string) error {
+	sites, err := r.visit.Sites(r.Context())
+	if err == nil && name != "" {
+		err = naming.CheckSite(name)
+	}
+	if err != nil {
+		return err
+	}
+	site, known := sites.Find(name)
+	switch branch := kind == branchSite.Value; {
+	case kind == "" && !known:
+		return fax.Errorf(fax.Invalid, "Choose whether the site is a main site or a branch.")
+	case kind == "" || branch == site.Branch:
+		return nil
+	case name == "":
+		return fax.Errorf(fax.Invalid, "Enter the name of the branch.")
+	case len(site.Nodes) > 0:
+		return fax.Errorf(fax.Conflict, "%s already has a server, and is of the other kind. Change that on its page under Sites.", site.Name)
+	default:
+		return r.setBranch(name, branch)
+	}
 }

@@ -22,15 +22,23 @@ const (
 	linesPerRow  = 3
 )
 
+// maxDetailed is the most sites or trunks that a page shows in detail. More are listed, one on each line.
+const maxDetailed = 6
+
 // networkPicture is the data of the template "network".
 type networkPicture struct {
-	Sites  []siteDrawing
-	Linked bool // there are several sites
-	Demo   template.HTML
+	Faults   []siteFault
+	Notices  []badge
+	Sites    []siteDrawing
+	Main     []siteLine // if there are too many to draw
+	Branches []siteLine
+	Linked   bool // there are several sites
+	Demo     template.HTML
 }
 
 type siteDrawing struct {
 	Name        string
+	Address     string // of the site's page; "" for the servers without a site
 	Link        badge
 	Detail      string // of the link
 	Out, In     bool   // see sitestate.Link
@@ -63,37 +71,57 @@ var linkBadges = map[sitestate.LinkState]badge{
 	sitestate.Unknown:    {Colour: "unknown", Sign: "ask", Text: msg("Not visible here")},
 }
 
-// drawNetwork lays out the sites that have a server. chosen is the name of a site, or "".
+// drawNetwork draws or lists the sites that have a server. chosen is the name of a site, or "".
 func (r *panelRequest) drawNetwork(sites []sitestate.Site, chosen string) *networkPicture {
 	sites = slices.DeleteFunc(slices.Clone(sites), func(s sitestate.Site) bool { return len(s.Servers) == 0 })
-	p := &networkPicture{Linked: len(sites) > 1}
+	mainSites := slices.DeleteFunc(slices.Clone(sites), func(s sitestate.Site) bool { return s.Branch })
+	p := &networkPicture{Linked: len(sites) > 1, Notices: r.siteNotices(sites)}
 	for _, site := range sites {
-		d := siteDrawing{
-			Name:   cmp.Or(site.Name, r.T("Servers without a site")),
-			Link:   linkBadges[site.Link.State],
-			Detail: r.linkDetail(site.Link),
-			Out:    site.Link.Out,
-			In:     site.Link.In,
-			Top:    2,
-			Height: titleHeight,
-		}
-		if p.Linked {
-			d.Top = linkHeight
-		}
-		if len(d.Name) > titleBytes {
-			d.Height += titleLine
-		}
+		d := r.drawSite(site, p.Linked)
 		if d.Name == chosen {
 			d.Effects = r.outageNotes(site)
 		}
-		for _, s := range site.Servers {
-			server := r.drawServer(s, d.Height)
-			d.Servers = append(d.Servers, server)
-			d.Height += serverHeight + lineHeight*(1+(len(server.Lines)-1)/linesPerRow)
+		line := r.siteLine(d)
+		p.addFault(line)
+		switch {
+		case site.Branch:
+			p.Branches = append(p.Branches, line)
+		case len(mainSites) > maxDetailed && site.Name != "":
+			p.Main = append(p.Main, line)
+		default:
+			p.Sites = append(p.Sites, d)
 		}
-		p.Sites = append(p.Sites, d)
 	}
+	slices.SortStableFunc(p.Faults, func(a, b siteFault) int { return worseFirst(a.State, b.State) })
 	return p
+}
+
+func (r *panelRequest) drawSite(site sitestate.Site, linked bool) siteDrawing {
+	d := siteDrawing{
+		Name:    cmp.Or(site.Name, r.T("Servers without a site")),
+		Address: siteAddress(site.Name),
+		Link:    linkBadges[site.Link.State],
+		Detail:  r.linkDetail(site.Link),
+		Out:     site.Link.Out,
+		In:      site.Link.In,
+		Top:     2,
+		Height:  titleHeight,
+	}
+	if linked {
+		d.Top = linkHeight
+	}
+	if len(d.Name) > titleBytes {
+		d.Height += titleLine
+	}
+	for _, s := range site.Servers {
+		server := r.drawServer(s, d.Height)
+		d.Servers = append(d.Servers, server)
+		d.Height += serverHeight + lineHeight*(1+(len(server.Lines)-1)/linesPerRow)
+	}
+	if demo, ok := r.cfg.Demo.(guidedDemo); ok {
+		r.revealSite(&d, demo)
+	}
+	return d
 }
 
 func (r *panelRequest) linkDetail(l sitestate.Link) string {

@@ -31,11 +31,12 @@ func sampleSites(count int) (sites []sitestate.Site) {
 }
 
 func TestNetworkPicture(t *testing.T) {
-	r := &panelRequest{request: &request{Locale: catalog().Locale(locale.Match("en"), time.Now())}}
+	r := &panelRequest{request: &request{Server: &Server{}, Locale: catalog().Locale(locale.Match("en"), time.Now())}}
 	for count, wants := range map[int]map[string]int{
 		1: {`<svg class="site`: 1, "wire": 0, "<mark>": 1, "passing out": 1, "If this site is lost": 1},
-		30: {`<svg class="site`: 30, "wire": 30, "site bad": 9, "state warn": 12, "If this site is lost": 1,
-			"Filing a fax<": 1, "A&E": 0, "?site=A%26E": 29},
+		6: {`<svg class="site`: 6, "wire": 6, "site bad": 3, "state warn": 2, "If this site is lost": 1,
+			"Filing a fax<": 1, "A&E": 0, "?site=A%26E": 5},
+		30: {`<svg class="site`: 0, "Main sites": 1, `<li class="state`: 5, "<li><a": 30, "A&E": 0},
 	} {
 		var out strings.Builder
 		err := pageTemplates(r.Locale)["panel"].ExecuteTemplate(&out, "network", r.drawNetwork(sampleSites(count), "A&E <0>"))

@@ -54,6 +54,7 @@ type panelRequest struct {
 type section struct {
 	Title, Hint string
 	Name        string // a heading that users have chosen
+	Link        string // target of Name
 	Secret      string
 	Warning     string // translated
 	Columns     []string
@@ -146,6 +147,7 @@ func panelHandlers() map[string]handler {
 	for _, p := range panels {
 		add(p.Path, p.admit(p.serve))
 	}
+	add(sitePath+"{name}", (*request).serveSite)
 	add(destinationPath+"{name}", (*request).serveDestination)
 	return all
 }

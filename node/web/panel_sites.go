@@ -12,13 +12,21 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
+const sitesPath = "/admin/nodes"
+
+var (
+	aboutSites   = msg("The effects of an outage assume that the running servers still reach their PBX or carrier. Drained lines start and answer no calls until you resume them.")
+	drainAction  = panelAction{func(r *panelRequest) error { return r.drain(false) }, msg("Draining. Calls in progress continue until the time limit.")}
+	resumeAction = panelAction{func(r *panelRequest) error { return r.drain(true) }, msg("The lines are back in service.")}
+)
+
 var sitesPanel = panel{
-	Path: "/admin/nodes", Title: msg("Sites"),
-	about:    msg("The effects of an outage assume that the running servers still reach their PBX or carrier. Drained lines start and answer no calls until you resume them."),
+	Path: sitesPath, Title: msg("Sites"),
+	about:    aboutSites,
 	sections: (*panelRequest).siteSections,
 	actions: map[string]panelAction{
-		"drain":  {func(r *panelRequest) error { return r.drain(false) }, msg("Draining. Calls in progress continue until the time limit.")},
-		"resume": {func(r *panelRequest) error { return r.drain(true) }, msg("The lines are back in service.")},
+		"drain":  drainAction,
+		"resume": resumeAction,
 		"rename": {func(r *panelRequest) error {
 			return r.visit.RenameSite(r.Context(), r.field("site"), r.field("name"))
 		}, msg("Saved.")},
@@ -55,40 +63,26 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 	if err == nil && r.cfg.Demo != nil {
 		r.picture.Demo, err = r.cfg.Demo.Panel(r.cfg.Node)
 	}
-	if demo, ok := r.cfg.Demo.(guidedDemo); ok {
-		for i := range r.picture.Sites {
-			r.revealSite(&r.picture.Sites[i], demo)
-		}
-	}
 	vacant := section{Title: msg("Sites without a server"), Hint: msg("A server that joins such a site takes over its trunk and location."), Columns: []string{msg("Site")}}
 	var names, removable []option
 	for _, site := range sites {
 		name := cmp.Or(site.Name, r.T("Servers without a site"))
 		names = append(names, option{site.Name, name})
 		if len(site.Servers) == 0 {
-			vacant.Rows = append(vacant.Rows, tableRow{Cells: []string{name}, Button: &button{Label: msg("Remove"), Action: "remove-site",
-				Values: url.Values{"site": {name}}, Warning: msg("The site's settings and trunks are removed with it.")}})
+			vacant.Rows = append(vacant.Rows, tableRow{Cells: []string{name}, Note: r.T(kindOf(site).Name), Link: siteAddress(name), Button: &button{Label: msg("Remove"), Action: "remove-site",
+				Values: url.Values{"site": {name}}, Warning: msg("The site's settings and trunks are removed with it. Its departments and their numbers stay, and still get colleagues' faxes: remove them under Routing.")}})
 			continue
 		}
-		servers := section{Live: true, Name: name, Columns: []string{msg("Server"), msg("Status"), msg("Version"), msg("Link#network"), msg("Storage"), msg("Copies owed")}}
-		lines := section{Live: true, Columns: []string{msg("Line"), msg("Number"), msg("Status")}, Empty: msg("No telephone line")}
+		if site.Name == "" || !site.Branch && len(sites) <= maxDetailed {
+			tables := r.serverTables(site)
+			tables[0].Name, tables[0].Link = name, siteAddress(site.Name)
+			sections = append(sections, tables...)
+		}
 		for _, s := range site.Servers {
-			servers.Rows = append(servers.Rows, r.siteServerRow(s))
-			if !s.Alive {
-				lines.Empty = unseenLines
-			}
-			shown := serverRowOf(s.NodeStatus, r.Locale)
-			for i, l := range s.Lines {
-				lines.Rows = append(lines.Rows, tableRow{
-					Cells:  []string{l.Node + "/" + l.Name, r.Phone(l.Number), shown.Lines[i].State.Text},
-					Button: drainButton(l.Node, l.Name, l.Drained()),
-				})
-			}
 			if s.Node.Name != r.cfg.Node {
-				removable = append(removable, option{s.Node.Name, s.Node.Name + " · " + shown.State.Text})
+				removable = append(removable, option{s.Node.Name, s.Node.Name + " · " + serverRowOf(s.NodeStatus, r.Locale).State.Text})
 			}
 		}
-		sections = append(sections, servers, lines)
 	}
 	if len(vacant.Rows) > 0 {
 		sections = append(sections, vacant)
@@ -108,6 +102,26 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 	return sections, err
 }
 
+// serverTables returns the tables of a site's servers and of their lines.
+func (r *panelRequest) serverTables(site sitestate.Site) []section {
+	servers := section{Live: true, Columns: []string{msg("Server"), msg("Status"), msg("Version"), msg("Link#network"), msg("Storage"), msg("Copies owed")}}
+	lines := section{Live: true, Columns: []string{msg("Line"), msg("Number"), msg("Status")}, Empty: msg("No telephone line")}
+	for _, s := range site.Servers {
+		servers.Rows = append(servers.Rows, r.siteServerRow(s))
+		if !s.Alive {
+			lines.Empty = unseenLines
+		}
+		shown := serverRowOf(s.NodeStatus, r.Locale)
+		for i, l := range s.Lines {
+			lines.Rows = append(lines.Rows, tableRow{
+				Cells:  []string{l.Node + "/" + l.Name, r.Phone(l.Number), shown.Lines[i].State.Text},
+				Button: drainButton(l.Node, l.Name, l.Drained()),
+			})
+		}
+	}
+	return []section{servers, lines}
+}
+
 func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	var link, owed string
 	if s.Alive && s.Rate > 0 {
@@ -119,12 +133,11 @@ func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	if s.Responded {
 		owed = strconv.Itoa(s.Owed)
 	}
-	release, _, _ := strings.Cut(s.Version, ",") // without the commit and the compiler
 	shown := serverRowOf(s.NodeStatus, r.Locale)
 	if s.Detached && s.Alone == 0 {
 		shown.State.Text = r.T("Running, but cut off from the cluster")
 	}
-	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, release, link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
+	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, s.ShortVersion(), link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
 	if len(s.Lines) > 1 {
 		row.Button = drainButton(s.Node.Name, "", slices.ContainsFunc(s.Lines, func(l fax.LineState) bool { return l.Drained() }))
 	}

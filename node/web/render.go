@@ -103,6 +103,7 @@ type pageData struct {
 	Body     any
 	Script   bool
 	CutOff   bool
+	NoQuorum string // replaces the notice of CutOff if this server reaches most others
 	Inactive bool
 	Demo     Demo
 	Visitors bool // visitors may sign in
@@ -162,6 +163,7 @@ func (r *request) render(code int, screen, title, activeURL string, body any) er
 		Body:     body,
 		Script:   true,
 		CutOff:   r.visit.CutOff(),
+		NoQuorum: r.quorumBanner(),
 		Expiring: r.expiringTokens(),
 	})
 	return nil

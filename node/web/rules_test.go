@@ -143,7 +143,7 @@ func TestGroupAndJoinForms(t *testing.T) {
 	added := slices.DeleteFunc(must(c.admin.Groups(t.Context()))(t), func(g fax.Group) bool { return g.Standing })
 	equal(t, added, []fax.Group{{Name: "Day", Rights: fax.MaySend}, {Name: "Night"}})
 
-	page := b.post("/admin/join/token", nil).Body.String()
+	page := b.post("/admin/join/token", fields("kind=main")).Body.String()
 	if id := must(c.admin.JoinTokens(t.Context()))(t)[0].ID; !strings.Contains(page, "--token "+id+"-1-24 192.0.2.1:7487") {
 		t.Errorf("no line to type:\n%s", page)
 	}

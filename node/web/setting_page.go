@@ -162,6 +162,10 @@ func (r *request) chooseTrunk(p *topicPage) error {
 			p.Section = section
 		}
 	}
+	p.Trunks = arrangeTrunks(p.Trunks, p.nodes, func(t trunkCard) bool {
+		query := r.URL.Query()
+		return t.Name == query.Get("trunk") || query.Has("line") && t.Section == p.Section && scopeParam(t.Scope.Site, t.Scope.Node) == p.Scope
+	})
 	p.Removable = slices.ContainsFunc(stored, func(s fax.StoredSetting) bool {
 		return (s.Name == p.Section+".SERVER" || s.Name == p.Section+".USER") && s.Value != "" && scopeParam(s.Site, s.Node) == p.Scope
 	})

@@ -27,6 +27,8 @@ type trunkCard struct {
 	Proof          *proofView // nil if no server runs the trunk
 	Failures       []link
 	Lessons        []string
+	Summary        badge
+	Folded         bool // only Summary is shown
 }
 
 var trunkBadges = map[trunkstate.State]badge{
@@ -58,6 +60,7 @@ func (r *request) trunkCards(trunks []trunkstate.Trunk) (cards []trunkCard, err 
 	for _, t := range trunks {
 		card := r.trunkCard(t, failed, lessons)
 		card.Proof = r.viewProof(proofs, t.Name)
+		card.Summary = r.trunkSummary(card)
 		cards = append(cards, card)
 	}
 	return cards, cmp.Or(err, proofsErr)
@@ -99,4 +102,42 @@ func (r *request) markStarting(p *topicPage) {
 			p.Trunks[i].Badge = badge{Sign: "clock", Text: r.T("Starting")}
 		}
 	}
+}
+
+// trunkSummary returns the trunk's state, or else a fault that only its card would show.
+func (r *request) trunkSummary(c trunkCard) badge {
+	switch {
+	case c.Badge.severity() > 0:
+	case c.Proof != nil && c.Proof.Verdict == calls.Failed:
+		return c.Proof.Badge
+	case len(c.Strangers) > 0:
+		return warnBadge(r.T("Ignored calls from unknown addresses"))
+	}
+	return c.Badge
+}
+
+// arrangeTrunks sorts faults first, then the trunks of main sites, then those of branches. It folds the
+// last group, and any other that is too long, except for the trunk that the user has chosen.
+func arrangeTrunks(cards []trunkCard, nodes []fax.NodeStatus, chosen func(trunkCard) bool) []trunkCard {
+	atBranch := func(s trunkstate.Server) bool {
+		return slices.ContainsFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == s.Node && n.Branch })
+	}
+	var faults, main, branches []trunkCard
+	for _, c := range cards {
+		switch {
+		case c.Summary.severity() > 0:
+			faults = append(faults, c)
+		case slices.ContainsFunc(c.Servers, func(s trunkstate.Server) bool { return !atBranch(s) }):
+			main = append(main, c)
+		default:
+			branches = append(branches, c)
+		}
+	}
+	fold := func(group []trunkCard, folded bool) []trunkCard {
+		for i, c := range group {
+			group[i].Folded = folded && !chosen(c)
+		}
+		return group
+	}
+	return slices.Concat(fold(faults, len(faults) > maxDetailed), fold(main, len(main) > maxDetailed), fold(branches, true))
 }

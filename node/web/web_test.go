@@ -46,6 +46,7 @@ type fakeDesk struct {
 	profile fax.Profile
 	doubts  []fax.Doubt
 	cut     bool
+	nodes   []fax.NodeStatus
 	filter  fax.InboxFilter // of the last list request
 	search  fax.Search
 	listed  string // address book name for the number of the received fax
@@ -427,7 +428,7 @@ func (notReady) Metrics(_ context.Context, w io.Writer) error {
 }
 func (notReady) MetricsType() string { return "text/plain" }
 
-func (o *fakeDesk) Cluster(context.Context) ([]fax.NodeStatus, error) { return nil, nil }
+func (o *fakeDesk) Cluster(context.Context) ([]fax.NodeStatus, error) { return o.nodes, nil }
 
 // brokenMetrics is a Health whose Metrics fails.
 type brokenMetrics struct{ notReady }

@@ -125,7 +125,7 @@ func TestSettingForms(t *testing.T) {
 	admin.expect("/", "", "!checklist")
 	admin.expect("/admin", "", `Queue</span><strong>1<`, "Continue the setup")
 	admin.expect("/admin/join/token", "site=St Mary's", `write "St Marys"`, "!--token")
-	admin.expect("/admin/join/token", "site=East $wing", `sudo faxmeshd join --site 'East \$wing' --token \S+ `+o.node.clusterAddr)
+	admin.expect("/admin/join/token", "kind=main&site=East $wing", `sudo faxmeshd join --site 'East \$wing' --token \S+ `+o.node.clusterAddr)
 }
 
 func TestPersonForm(t *testing.T) {

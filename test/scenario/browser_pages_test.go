@@ -153,6 +153,7 @@ func (b *browser) checkRuleForms() {
 	b.auditPath("/admin/destination/records")
 	b.auditPath("/admin/destinations")
 	b.open("/admin/join")
+	b.script(`document.querySelector("[name=kind][value=main]").click(); ""`)
 	b.press(".main", "pre code")
 	b.auditPath("/admin/join")
 }

@@ -22,7 +22,7 @@ func (p *plan) checkBranches(changed []ledger.SettingValue) error {
 		switch {
 		case v.Name != fax.BranchSetting || v.Unset:
 		case !ledger.Supported(p.members, ledger.Revision9):
-			return ledger.NotUpgraded(p.members, ledger.Revision9, fax.Unavailable)
+			return ledger.NotUpgraded(p.members, ledger.Revision9, fax.Conflict)
 		case v.Value == "1" && hasServers && !slices.ContainsFunc(p.members, mayVote):
 			return fax.Errorf(fax.Invalid, "%s cannot become a branch: one main site with a server that may vote must remain", p.before.Sites.Name(v.Site))
 		}

@@ -32,6 +32,8 @@ func (o *Overview) Status() ([]fax.NodeStatus, error) {
 			Role:     string(m.Role()),
 			Sessions: count.Sessions,
 			Calls:    count.Calls,
+			Branch:   m.Branch,
+			Release:  ledger.ReleaseOf(m.Knows),
 		}
 		for _, l := range all {
 			if l.Node == m.Name {
@@ -79,6 +81,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 		}
 	}
 	links, faults := o.Cluster.Links(), mesh.Faults(o.Cluster.Members())
+	collector := o.Cluster.CollectingBranch()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
 		mailFails := survey.Faults[fax.AlarmSource{
@@ -88,6 +91,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 		}] != ""
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
 		s.Detached = n.Alive && o.Cluster.CutOff(n.Node.Name)
+		s.Collects = n.Node.Name == collector
 		s.Failing = members.FailingPeers(n.Node.Name, faults)
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed

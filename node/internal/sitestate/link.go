@@ -50,15 +50,16 @@ func (c Cluster) link(servers []Server) (l Link) {
 		near := func(other Server) bool { return c.Far == nil || !c.Far(s.Node.Name, other.Node.Name) }
 		return s.Responded && (len(beyond) == 0 || slices.ContainsFunc(beyond, near))
 	}
+	_, onlyVotersLack := MissingVoters(Statuses(c.Servers))
 	switch {
-	case len(live) == 0 && slices.ContainsFunc(beyond, func(s Server) bool { return s.Alone != 0 }):
+	case len(live) == 0 && !onlyVotersLack && slices.ContainsFunc(beyond, func(s Server) bool { return s.Alone != 0 }):
 		return Link{State: Unknown}
 	case len(live) == 0:
 		return Link{State: Silent}
 	case !slices.ContainsFunc(live, Server.works):
 		return Link{State: DiskFault}
 	case len(beyond) > 0 && !slices.ContainsFunc(beyond, Server.works): // the link is not why this site works alone
-	case !slices.ContainsFunc(live, func(s Server) bool { return !s.Apart() }):
+	case !onlyVotersLack && !slices.ContainsFunc(live, func(s Server) bool { return !s.Apart() }):
 		if len(beyond) == 0 {
 			return Link{State: Isolated}
 		}

@@ -31,6 +31,7 @@ type Server struct {
 	Rate      int64         // estimated upstream in bytes per second; 0 if the link is not measured
 	Detached  bool          // it responds, but is not connected to the leader
 	Failing   []string      // the servers to or from which its connections keep failing
+	Collects  bool          // it is at a branch, and gets the second copies of the only main site
 
 	Responded bool // the following fields are valid
 	Version   string
@@ -47,6 +48,7 @@ func (s Server) works() bool { return s.Alive && s.Room != presence.NoRoom }
 // Site is the state of a site.
 type Site struct {
 	Name    string // "" for the servers without a site
+	Branch  bool
 	Servers []Server
 	Link    Link
 	Outage  Outage
@@ -57,7 +59,7 @@ func (c Cluster) List() (list []Site) {
 	for _, site := range append(slices.Clone(c.Sites), fax.Site{}) {
 		servers := filter(c.Servers, func(s Server) bool { return site.HasName(s.Node.Site) })
 		if site.ID != "" || len(servers) > 0 {
-			list = append(list, Site{site.Name, servers, c.link(servers), c.Outage(site)})
+			list = append(list, Site{site.Name, site.Branch, servers, c.link(servers), c.Outage(site)})
 		}
 	}
 	return list

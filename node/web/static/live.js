@@ -58,7 +58,7 @@ function show(page) {
   }
   for (const part of all("[data-live]")) swap(part, one(`[data-live="${part.dataset.live}"]`, page));
   const cut = one("#cut", page);
-  if (!cut) one("#cut")?.remove(); else if (!one("#cut")) one(".content")?.prepend(cut);
+  if (!cut) one("#cut")?.remove(); else if (!one("#cut")) one(".content")?.prepend(cut); else swap(one("#cut"), cut);
   if (!one("#search")?.value) swap(one("#rows:not([data-here])"), one("#rows", page));
   update(page);
   offerUnsend(page);

@@ -80,6 +80,7 @@ func (r *panelRequest) siteDetails(name string) (sections []section, err error) 
 	}
 	if len(site.Servers) > 0 {
 		sections = append(r.serverTables(site), section{Live: true, Notes: r.outageNotes(site)})
+		sections[0].Title = msg("Servers and lines")
 	}
 	kind := section{Title: kindOf(site).Name, Hint: kindOf(site).About, Form: &panelForm{Action: other.Value, Button: other.Button}}
 	return append(sections, kind), nil

@@ -56,11 +56,14 @@ func (p *networkPicture) addFault(site siteLine) {
 
 // siteNotices returns the warnings and notes that concern the whole cluster.
 func (r *panelRequest) siteNotices(sites []sitestate.Site) (notices []badge) {
+	if len(sites) == 0 {
+		return nil
+	}
 	var servers []sitestate.Server
 	for _, site := range sites {
 		servers = append(servers, site.Servers...)
 	}
-	for _, warning := range sitestate.VoteWarnings(servers) {
+	for _, warning := range sites[0].ClusterWarnings {
 		notices = append(notices, warnBadge(r.Sentence(warning)))
 	}
 	if names := sitestate.Outdated(servers); names != nil {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/report"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
@@ -28,7 +30,7 @@ func TestSiteSummary(t *testing.T) {
 	sites[2].Link.State, sites[4].Link.State = sitestate.Silent, sitestate.Silent
 	sites[2].Servers[0].Node.Knows = 1
 	sites[3].Servers[0].Lines = []fax.LineState{{State: "down"}}
-	sites[5].Servers[0].Role = "leader"
+	sites[0].ClusterWarnings = report.Report{Members: []report.Member{{}, {Name: "fax5", Branch: true, Role: members.Leader}}}.BranchWarnings()
 	sites[6].Servers[0].Collects = true
 	summary := func(language string) (lines []string) {
 		r := &panelRequest{request: &request{Server: &Server{}, Locale: catalog().Locale(locale.Match(language), time.Now())}}

@@ -74,6 +74,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	}
 	mesh := o.Cluster.Mesh()
 	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: mesh.Direct, Far: mesh.Far}
+	c.Warnings = r.BranchWarnings()
 	c.Refusals = ledger.IslandRefusals(agreed.TOTPWithoutQuorum.In(settings))
 	for _, j := range running {
 		if j.Last != nil && slices.Contains(o.Cluster.Presence().Alive(), j.Last.Node) {

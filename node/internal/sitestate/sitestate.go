@@ -18,6 +18,7 @@ type Cluster struct {
 	Plan     []fax.PlanRule
 	Calls    []Call
 	Refusals []string // of a server without a quorum
+	Warnings []string // about the votes
 	// Direct reports whether two servers reach each other without a relay. Nil means that all do.
 	Direct func(a, b string) bool
 	// Far reports whether the round trip between two servers is very long. Nil means that none is.
@@ -52,6 +53,8 @@ type Site struct {
 	Servers []Server
 	Link    Link
 	Outage  Outage
+
+	ClusterWarnings []string // Cluster.Warnings, the same for every site
 }
 
 // List returns the sites, followed by the servers without one, if any.
@@ -59,7 +62,7 @@ func (c Cluster) List() (list []Site) {
 	for _, site := range append(slices.Clone(c.Sites), fax.Site{}) {
 		servers := filter(c.Servers, func(s Server) bool { return site.HasName(s.Node.Site) })
 		if site.ID != "" || len(servers) > 0 {
-			list = append(list, Site{site.Name, site.Branch, servers, c.link(servers), c.Outage(site)})
+			list = append(list, Site{site.Name, site.Branch, servers, c.link(servers), c.Outage(site), c.Warnings})
 		}
 	}
 	return list

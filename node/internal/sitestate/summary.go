@@ -7,9 +7,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/presence"
-	"github.com/faxmesh/faxmesh/cluster/report"
 )
 
 // MissingVoters reports whether the observer has no quorum although it reaches most other servers,
@@ -66,13 +64,4 @@ func Outdated(servers []Server) (names []string) {
 		}
 	}
 	return names
-}
-
-// VoteWarnings returns the result of report.Report.BranchWarnings.
-func VoteWarnings(servers []Server) []string {
-	var r report.Report
-	for _, s := range servers {
-		r.Members = append(r.Members, report.Member{Name: s.Node.Name, Branch: s.Branch, NoVote: s.Node.NoVote, Role: members.Role(s.Role)})
-	}
-	return r.BranchWarnings()
 }

@@ -229,6 +229,7 @@ func (w *ward) setUp(receiver string) {
 	check(admin.AddDepartment(ctx, "psychiatry", fax.DepartmentEdit{Members: []string{"nurse"}, Supervisors: []string{"clerk"}}))
 	check(admin.AddDepartment(ctx, "surgery", fax.DepartmentEdit{Supervisors: []string{"surgeon"}}))
 	check(admin.SetHelpdesk(ctx, "helpdesk", []string{"psychiatry"}))
+	must(admin.ChangeSettings(ctx, []fax.SettingEdit{{Name: fax.BranchSetting, Site: "events", Value: "1"}}))(t) // a site with a name that targets tries
 	for name, topics := range map[string]string{"operator": "alarms received", "clerk": "received sent failed", "nurse": "sent failed"} {
 		m := fax.MailAccount{Account: name, Address: name + "@example.com", Notify: strings.Fields(topics), Link: name == "clerk"}
 		check(admin.PutMailAccount(ctx, m))

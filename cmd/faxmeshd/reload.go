@@ -79,7 +79,8 @@ func (s *liveSettings) serve() {
 func liveKeys() string {
 	live, partly := map[string][]string{}, map[string]bool{}
 	for _, k := range schema.Keys {
-		if section := "[" + strings.Replace(k.Section, "#", "n", 1) + "]"; k.Live {
+		section := "[" + strings.Replace(k.Section, "#", "n", 1) + "]"
+		if k.Live && !k.SiteOnly {
 			live[section] = append(live[section], k.Name)
 		} else {
 			partly[section] = true

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/shell"
 )
 
 const (
@@ -77,18 +77,9 @@ func joinCommand(token, site, peer, local string) string {
 		command += " --web-listen :443"
 	}
 	if site != "" {
-		command += " --site " + shellWord(site)
+		command += " --site " + shell.Word(site)
 	}
-	return command + " --token " + token + " " + shellWord(peer) + " && sudo systemctl enable --now faxmeshd"
-}
-
-var plainWord = regexp.MustCompile(`^[\w.:-]+$`)
-
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	return command + " --token " + token + " " + shell.Word(peer) + " && sudo systemctl enable --now faxmeshd"
 }
 
 // joinActions handles the forms of the page "Add a site". joinAction adds token creation.

@@ -3,10 +3,10 @@ package exposure
 
 import (
 	"errors"
-	"strconv"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/shell"
 )
 
 var (
@@ -47,11 +47,11 @@ func (all *list) addSettings(l *ledger.Ledger) error {
 		switch {
 		case v.Node != "":
 			name += " (" + v.Node + ")"
-			command += "--node " + strconv.Quote(v.Node) + " "
+			command += "--node " + shell.Word(v.Node) + " "
 		case v.Site != "":
 			site := l.SiteName(v.Site)
 			name += " (" + site + ")"
-			command += "--site " + strconv.Quote(site) + " "
+			command += "--site " + shell.Word(site) + " "
 		}
 		all.addIf(v.Secret, setting.With(name), command+v.Name)
 	}
@@ -61,7 +61,7 @@ func (all *list) addSettings(l *ledger.Ledger) error {
 func (all *list) addWebhooks(l *ledger.Ledger) error {
 	webhooks, err := l.Destinations()
 	for _, w := range webhooks {
-		name := strconv.Quote(w.Name)
+		name := shell.Word(w.Name)
 		all.addIf(true, signingSecret.With(w.Name), "faxmesh admin webhook rotate "+name)
 		all.addIf(w.HeaderName != "", header.With(w.HeaderName, w.Name), "faxmesh admin webhook header "+name+" --header-file FILE")
 	}
@@ -76,12 +76,12 @@ func (all *list) addDestinations(l *ledger.Ledger) error {
 		if err != nil {
 			return err
 		}
-		set := "faxmesh admin destination set " + strconv.Quote(d.Name)
+		set := "faxmesh admin destination set " + shell.Word(d.Name)
 		all.addIf(d.Secret != "", signingSecret.With(d.Name), set+" --new-secret")
 		all.addIf(len(d.SealedHeader) > 0, header.With(d.HeaderName, d.Name), set+" --header-file FILE")
 		all.addIf(len(d.SealedKeyPair) > 0, keyPair.With(d.Name), set+" --client-cert-file FILE")
 
-		lookup, set := lookups[d.Name], "faxmesh admin destination lookup "+strconv.Quote(d.Name)
+		lookup, set := lookups[d.Name], "faxmesh admin destination lookup "+shell.Word(d.Name)
 		all.addIf(len(lookup.SealedHeader) > 0, header.With(lookup.HeaderName, d.Name), set+" --header-file FILE")
 		all.addIf(len(lookup.SealedSecret) > 0, clientSecret.With(d.Name), set+" --secret-file FILE")
 	}

@@ -93,15 +93,15 @@ func TestListNamesEveryKind(t *testing.T) {
 		}},
 	)
 	const want = `Setting BACKUP.PASSPHRASE | faxmesh admin setting set BACKUP.PASSPHRASE
-Setting LINE1.PASSWORD (High Street) | faxmesh admin setting set --site "High Street" LINE1.PASSWORD
-Setting LINE2.PASSWORD (south) | faxmesh admin setting set --node "south" LINE2.PASSWORD
-Signing secret of archive | faxmesh admin webhook rotate "archive"
-Header Authorization of archive | faxmesh admin webhook header "archive" --header-file FILE
-Signing secret of records | faxmesh admin destination set "records" --new-secret
-Header X-Key of records | faxmesh admin destination set "records" --header-file FILE
-Client certificate and key of records | faxmesh admin destination set "records" --client-cert-file FILE
-Header X-Lookup of records | faxmesh admin destination lookup "records" --header-file FILE
-OAuth client secret of records | faxmesh admin destination lookup "records" --secret-file FILE
+Setting LINE1.PASSWORD (High Street) | faxmesh admin setting set --site 'High Street' LINE1.PASSWORD
+Setting LINE2.PASSWORD (south) | faxmesh admin setting set --node south LINE2.PASSWORD
+Signing secret of archive | faxmesh admin webhook rotate archive
+Header Authorization of archive | faxmesh admin webhook header archive --header-file FILE
+Signing secret of records | faxmesh admin destination set records --new-secret
+Header X-Key of records | faxmesh admin destination set records --header-file FILE
+Client certificate and key of records | faxmesh admin destination set records --client-cert-file FILE
+Header X-Lookup of records | faxmesh admin destination lookup records --header-file FILE
+OAuth client secret of records | faxmesh admin destination lookup records --secret-file FILE
 Local passwords, as hashes that can be cracked: 2 | faxmeshd expire-passwords
 Second factors: 1 | faxmeshd expire-passwords
 Personal printer addresses: 1 | faxmeshd expire-passwords --revoke-tokens

@@ -7,6 +7,17 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
+// checkSite refuses an edit that names no site, or a new one that no server could join.
+func (p *plan) checkSite(e fax.SettingEdit) error {
+	if e.Site == "" {
+		return fax.Errorf(fax.Invalid, "%s describes a site; name the site with --site", e.Name)
+	}
+	if _, known := p.before.Sites.Find(e.Site); known {
+		return nil
+	}
+	return fax.CheckName("site", e.Site)
+}
+
 // checkBranches refuses a change of fax.BranchSetting that an older node would not understand, or that
 // takes the last main site away. A cluster that has lost its main sites may still add and remove branches.
 func (p *plan) checkBranches(changed []ledger.SettingValue) error {

@@ -37,6 +37,7 @@ func TestBranchSetting(t *testing.T) {
 	}{
 		{name: "a site", change: "Munich: NODE.BRANCH=yes", branches: "Munich"},
 		{name: "a site without a server", change: "Bonn: NODE.BRANCH=1", branches: "Bonn"},
+		{name: "a name that no server can join", change: "John's: NODE.BRANCH=1", refusal: "names may not have"},
 		{name: "the cluster", change: "NODE.BRANCH=1", refusal: needsSite},
 		{name: "a server", change: "south: NODE.BRANCH=0", refusal: needsSite},
 		{name: "all at once", change: "Munich: NODE.BRANCH=1 Berlin: NODE.BRANCH=1", refusal: lastMain},

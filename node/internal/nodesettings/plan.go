@@ -154,8 +154,10 @@ func (p *plan) edit(e fax.SettingEdit) (err error) {
 	if !known {
 		return fax.Errorf(fax.NotFound, "there is no setting %.80q; see: faxmesh admin setting list --all", e.Name)
 	}
-	if k.SiteOnly && e.Site == "" {
-		return fax.Errorf(fax.Invalid, "%s describes a site; name the site with --site", e.Name)
+	if k.SiteOnly {
+		if err := p.checkSite(e); err != nil {
+			return err
+		}
 	}
 	if e.Value, err = canonical(k, e.Value); err != nil {
 		return fax.Errorf(fax.Invalid, "%s %v", e.Name, err)

@@ -29,6 +29,8 @@ var voteStories = []voteStory{
 		"watch south", "stop north", "voters south", "start north", "voters south", "wait", "voters north"}},
 	{"it reboots twice", "north south", []string{
 		"watch south", "stop north", "start north", "wait", "stop north", "start north", "wait", "voters south", "wait long", "voters north"}},
+	{"the other stops as soon as it is back", "north south x", []string{
+		"watch x", "stop north", "open north", "stop south", "quorum"}},
 	{"it dies while it drains", "north south", []string{
 		"watch south", "drain north", "voters south", "crash north", "wait"}},
 	{"its disk nearly fills", "north south", []string{
@@ -152,6 +154,8 @@ func (m machines) play(event string) {
 	verb, rest, _ := strings.Cut(event, " ")
 	names := strings.Fields(rest)
 	switch verb {
+	case "open":
+		m.start(names...)
 	case "start":
 		m.start(names...)
 		time.Sleep(time.Second)

@@ -100,7 +100,7 @@ func (x *Exchange) Answer(_ context.Context, from string, body []byte) ([]byte, 
 			return nil, fax.Errorf(fax.Invalid, "malformed Raft log position from node %s", from)
 		}
 		own.Yours, own.YourState, own.YourRecord = x.compare(theirs), x.compareState(theirs), x.compareRecord(theirs)
-		own.Before = x.record(from, theirs)
+		own.Before, own.Abstains = x.record(from, theirs), !x.MayVote(from)
 	}
 	return json.Marshal(own)
 }

@@ -55,6 +55,9 @@ type Position struct {
 	Stopping bool `json:"stopping,omitempty"`
 	// Offers means that the node leads, and is about to promote a standby. It is false from a release before 0.9.
 	Offers bool `json:"offers,omitempty"`
+	// Abstains means that the node would not exchange votes with the caller yet; see Exchange.MayVote.
+	// It is false from a release before 0.9.
+	Abstains bool `json:"abstains,omitempty"`
 
 	Took  time.Duration `json:"-"` // round-trip time
 	Ahead time.Duration `json:"-"` // offset of the node's clock from ours; meaningless without Clock

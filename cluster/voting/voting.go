@@ -141,7 +141,8 @@ func (c Config) promote(ctx context.Context, name string) error {
 		if p.Stopping {
 			return errors.New("the node is stopping, or its disk is nearly full")
 		}
-		if p.Leader == c.Name && p.Logged > logged && p.Index >= applied && c.MayVote(name) {
+		stores := p.Leader == c.Name && p.Logged > logged && p.Index >= applied
+		if stores && !p.Abstains && c.MayVote(name) {
 			return errors.Join(c.Raft.Pace(p.Took), c.Raft.AddVoter(ctx, name))
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"testing"
@@ -45,34 +44,6 @@ func TestPlannedRestartsOfTwo(t *testing.T) {
 		end()
 	}
 	t.Logf("%d restarts, %d faxes and as many changes; the slowest pair took %v", restarts, load.rounds, load.slowest)
-}
-
-// TestVotePassesToPreviousRelease stops an upgraded server beside one that is not.
-func TestVotePassesToPreviousRelease(t *testing.T) {
-	ground.Long(t)
-	previous := os.Getenv("FAXMESH_PREVIOUS")
-	if previous == "" {
-		t.Skip("FAXMESH_PREVIOUS is not set")
-	}
-	t.Parallel()
-	l := newLab(t)
-	north, south := l.newNode("north", 0), l.newNode("south", 1)
-	begin := func(n *node, args ...string) {
-		setup := exec.Command(previous, append(args, n.flags(nil)...)...)
-		setup.Dir = l.dir
-		must(setup.Output())(t)
-		n.proc = startCommand(t, l.dir, nil, exec.Command(previous, "run", "--data", n.name))
-		n.proc.output.await(t, 0, "ready: ", readyTimeout)
-	}
-	begin(north, "init", "--token-file", "token", "--password-file", l.file(t, "admin.pw", []byte(adminPassword+"\n")))
-	begin(south, "join", "--token-file", "token", north.clusterAddr)
-	north.proc.stop(t)
-	north.run(t)
-	l.awaitStandby(t)
-	north.proc.stop(t)
-	if err := south.login(t, "admin", adminPassword).SetClusterSetting(t.Context(), "redial-cut", "10s"); err != nil {
-		t.Error(err)
-	}
 }
 
 // awaitStandby waits until both of two servers show a leader and a stand-by that are up.

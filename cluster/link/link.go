@@ -31,6 +31,7 @@ const (
 	coldStride            = 6 // rounds between the checks of minor links, if each needs a handshake
 	maxConcurrentProbes   = 8
 	connectTimeout        = 3 * time.Second
+	confirmAfter          = 2 * time.Second
 )
 
 // Obstacle classifies why a peer is unreachable.
@@ -144,7 +145,7 @@ func (l *Links) Run(ctx context.Context) {
 				l.set(node, Hindrance{})
 				continue // an existing connection may still fail for large transfers; see below
 			}
-			probe(func() { l.set(node, l.diagnose(ctx, node)) })
+			probe(func() { l.set(node, confirm(ctx, func() Hindrance { return l.diagnose(ctx, node) })) })
 		}
 		member := func(name string) bool { return slices.Contains(others, name) }
 		l.forget(member)
@@ -200,6 +201,16 @@ func (l *Links) handshake(ctx context.Context, network peer.Network, node string
 		conn.Close()
 	}
 	return err
+}
+
+// confirm repeats a diagnosis whose remedy is to join again. A peer that is just stopping closes
+// connections as one does that has removed this node.
+func confirm(ctx context.Context, diagnose func() Hindrance) Hindrance {
+	h := diagnose()
+	if (h.What == Refusal || h.What == Stranger) && pause.For(ctx, confirmAfter) == nil {
+		return diagnose()
+	}
+	return h
 }
 
 func (l *Links) diagnose(ctx context.Context, node string) Hindrance {

@@ -51,3 +51,22 @@ func TestMinorStride(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppingPeerIsNoRefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []struct{ first, later, want Obstacle }{
+			{Refusal, Silence, Silence}, {Stranger, Silence, Silence}, {Refusal, Refusal, Refusal}, {Silence, Refusal, Silence},
+		} {
+			begun := time.Now()
+			got := confirm(t.Context(), func() Hindrance {
+				if time.Since(begun) < time.Second {
+					return Hindrance{What: c.first}
+				}
+				return Hindrance{What: c.later}
+			})
+			if got.What != c.want {
+				t.Errorf("%+v: got %d", c, got.What)
+			}
+		}
+	})
+}

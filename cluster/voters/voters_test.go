@@ -90,6 +90,8 @@ func TestVoterDecisions(t *testing.T) {
 		{"but a main server replaces it first", "A:v B:v x:vB C:f", "promote C"},
 		{"an absent voter goes first if the quorum needs the branch", "A:v B:vo x:vB", "demote B"},
 		{"a branch stands by beside a single vote", "A:v B:f x:uB", "follow x"},
+		{"also beside two absent main servers", "C:v A:fo B:fo x:uB y:uB", "follow x"},
+		{"but only one", "C:v A:fo B:fo x:fB y:uB", "nothing"},
 		{"not beside three", "A:v B:v C:v x:fB y:uB", "withdraw x"},
 		{"nor after that", "A:v B:v C:v x:uB", "nothing"},
 		{"a branch does not replace a dead voter", "A:v B:v C:vx x:uB", "nothing"},

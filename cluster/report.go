@@ -68,6 +68,7 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 	}
 	r.CheckLinks(c.Mesh().Faults(c.Members()), alarms)
 	if r.Island {
+		r.FindSoleVoter(positions)
 		r.Warnings = append(r.Warnings, r.CutOff(c.opt.Dir, c.hindrance)...)
 	}
 	for _, m := range r.Members {

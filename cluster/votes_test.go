@@ -57,6 +57,10 @@ var voteStories = []voteStory{
 		"drain north south west", "stop north south west", "start south west", "wait", "quorum"}},
 	{"both main servers stop in turn", "north south x", []string{
 		"watch x", "stop north", "stop south", "voters x", "start south north", "wait", "voters north"}},
+	{"all three main servers stop in turn", "north south west x", []string{
+		"watch x", "stop north", "stop south", "wait", "stop west", "voters x", "start north south west", "wait", "voters north south west"}},
+	{"the status names the last voter", "north south west", []string{
+		"stop north", "stop south", "stop west", "start north south", "wait", "islands", "advice west"}},
 	{"a fourth replaces the absent one", "north south west east", []string{
 		"watch south", "crash west", "wait", "stop north", "voters east north south"}},
 	{"two of five are absent", "north south west east centre", []string{
@@ -188,6 +192,13 @@ func (m machines) play(event string) {
 		for name, c := range m.nodes {
 			if c.HasQuorum() != (verb == "quorum") {
 				m.t.Errorf("%s has a quorum: %v", name, c.HasQuorum())
+			}
+		}
+	case "advice":
+		for name, c := range m.nodes {
+			r, err := c.Report(m.t.Context())
+			if warnings := strings.Join(r.Warnings, "\n"); !strings.Contains(warnings, "node "+rest+" has the only vote") {
+				m.t.Errorf("the warnings at %s are (%v):\n%s", name, err, warnings)
 			}
 		}
 	case "voters":

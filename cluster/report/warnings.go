@@ -45,6 +45,7 @@ func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hin
 		warn("no answer from %s: check that they are running, that the network or VPN to them is up, and that firewalls allow TCP and UDP on these ports in both directions. If their addresses have changed: faxmeshd locate --data %s NEW-ADDRESS...", strings.Join(silent, ", "), dataDir)
 	}
 	if len(silent) > 0 && len(refusing)+len(mismatched) == 0 {
+		warn("if several nodes were stopped, start them all: the last one may have the only vote")
 		warn("only if the other nodes are permanently lost, for example in a fire: stop this node and run faxmeshd recover --data %s, which shows its state and how to continue with this node alone", dataDir)
 	}
 	return warnings

@@ -27,7 +27,11 @@ func Alarms(all []fax.Delivery, webURL string, zone *time.Location) Message {
 		fmt.Fprintln(ids, d.ID)
 	}
 	first := all[0].Event
-	first.Text = fmt.Sprintf("%d started, %d ended; %s", count[fax.EventAlarm], count[fax.EventAlarmEnded], first.Text)
+	if started := count[fax.EventAlarm]; started > 0 {
+		first.Text = fmt.Sprintf("%d started, %d ended; %s", started, count[fax.EventAlarmEnded], first.Text)
+	} else {
+		first.Text = fmt.Sprintf("%d faults are over", len(all))
+	}
 	return Message{
 		Subject: Notice(first, fax.Job{}, "", zone).Subject,
 		Text:    paragraphs(texts...),

@@ -31,7 +31,7 @@ const (
 	coldStride            = 6 // rounds between the checks of minor links, if each needs a handshake
 	maxConcurrentProbes   = 8
 	connectTimeout        = 3 * time.Second
-	confirmAfter          = 2 * time.Second
+	confirmAfter          = 6 * time.Second // longer than a stopping node waits for its last dial
 )
 
 // Obstacle classifies why a peer is unreachable.

@@ -24,6 +24,15 @@ func expiryKey(section, secret string) Key {
 	return Key{Section: section, Name: secret + ExpirySuffix, Kind: Date, Scope: OfCluster, Live: true, Help: help}
 }
 
+// DERToPEM converts a certificate from DER, the default format of Windows, to PEM. It returns other
+// data unchanged.
+func DERToPEM(data []byte) []byte {
+	if _, err := x509.ParseCertificate(data); err != nil {
+		return data
+	}
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: data})
+}
+
 // Secret returns the value of a key that has a FileKey, or else the name of the file that holds the
 // value. At most one of the two is set.
 func (v *Values) Secret(section, key string) (value, file string) {

@@ -62,7 +62,7 @@ func (m Machine) readAuthority(values *settings.Values, section string) (_ *x509
 		return nil, nil
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(pem) {
+	if !roots.AppendCertsFromPEM(settings.DERToPEM(pem)) {
 		return nil, fmt.Errorf("[%s] AUTHORITY: %s has no PEM certificate", section, name)
 	}
 	return roots, nil
@@ -72,7 +72,7 @@ func (m Machine) readAuthority(values *settings.Values, section string) (_ *x509
 func (m Machine) expiries(values *settings.Values) func(node string, now time.Time) map[string]string {
 	inFile := func(user, name string) expiry.Credential {
 		text, _ := os.ReadFile(m.path(name)) // if one is named, unreadableFiles reports the error
-		return expiry.Certificate(user, string(text), name)
+		return expiry.Certificate(user, string(settings.DERToPEM(text)), name)
 	}
 	var all []expiry.Credential
 	unused := unusedSections(values)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
@@ -104,7 +105,8 @@ func (c Commands) parseEdits(args, files []string) (edits []fax.SettingEdit, err
 // maxValueFile is the maximum size of a file for ReadValue, in bytes.
 const maxValueFile = 32 << 10
 
-// ReadValue returns the PEM text in a file, or else its first line. The path - means stdin.
+// ReadValue returns the PEM text or DER certificate in a file as PEM, or else its first line.
+// The path - means stdin.
 func ReadValue(path string, stdin io.Reader) (string, error) {
 	in := stdin
 	if path != "-" {
@@ -121,6 +123,7 @@ func ReadValue(path string, stdin io.Reader) (string, error) {
 	} else if len(raw) > maxValueFile {
 		return "", fmt.Errorf("%s is larger than %d KiB", path, maxValueFile>>10)
 	}
+	raw = settings.DERToPEM(raw)
 	text := string(raw)
 	if wide := codepage.UTF16(raw); wide != nil {
 		text, _ = wide.NewDecoder().String(text) // invalid sequences become U+FFFD

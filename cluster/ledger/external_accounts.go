@@ -23,7 +23,7 @@ type (
 		// MemberOf lists the provider's groups that Grants derives from. It is stored with Grants.
 		MemberOf []string `msgpack:"m,omitempty"`
 		// PasswordVersion changes whenever the person's password does, if the provider reveals
-		// that. A change erases the cached password.
+		// that. A change erases the cached password and, since Revision9, ends the sessions.
 		PasswordVersion string     `msgpack:"v,omitempty"`
 		Node            string     `msgpack:"d"`
 		At              fax.Millis `msgpack:"t"`
@@ -104,6 +104,9 @@ func (c PutExternalAccount) apply(d *delta) (*fax.Job, error) {
 		what = "disable-account"
 		d.revokeLogins(r)
 		d.returnOpenFaxes(r.owner(), stamp{"", c.Node, c.At})
+	}
+	if c.PasswordVersion != "" && oldState.PasswordVersion != "" && c.PasswordVersion != oldState.PasswordVersion && d.usesRevision9() {
+		d.endSessions(r)
 	}
 	if p.Disabled || c.PasswordVersion != oldState.PasswordVersion {
 		r.Hash, r.Password, r.Sync.PasswordVersion = "", password{}, c.PasswordVersion

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -82,8 +83,12 @@ func (n *Node) CheckSettings(ctx context.Context, check func(context.Context) ma
 }
 
 func (n *Node) expiries() map[string]string {
-	if cfg := n.config(); cfg.Expiries != nil {
-		return cfg.Expiries(n.Name(), time.Now())
+	warnings := map[string]string{}
+	if signOn := n.signOn.Load(); signOn != nil {
+		warnings = signOn.Expiries(time.Now())
 	}
-	return nil
+	if cfg := n.config(); cfg.Expiries != nil {
+		maps.Copy(warnings, cfg.Expiries(n.Name(), time.Now()))
+	}
+	return warnings
 }

@@ -32,12 +32,15 @@ type SignOnTest struct {
 // SignOnDiagnosis is the result of a SignOnTest.
 type SignOnDiagnosis = signon.Diagnosis
 
-// methodSync is the RPC of the task.Shared that synchronizes accounts.
-const methodSync = "directory-sync"
+// The RPCs of the task.Shared that synchronize accounts and groups.
+const (
+	methodSync   = "directory-sync"
+	methodGroups = "directory-groups"
+)
 
 // openSignOn starts synchronizing accounts with the LDAP directory.
 func (n *Node) openSignOn() {
-	syncing := task.Share(n.cluster, methodSync)
+	syncing, groups := task.Share(n.cluster, methodSync), task.Share(n.cluster, methodGroups)
 	n.live.subscribe(func(cfg *Config) {
 		n.signOn.Store(&signon.Service{
 			Settings:        cfg.SignOn,
@@ -46,11 +49,14 @@ func (n *Node) openSignOn() {
 			Log:             n.log,
 			SyncedElsewhere: syncing.DoneElsewhere,
 			Failing:         syncing.SetFailing,
+			Groups:          groups,
 		})
 	}, "DIRECTORY")
 	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := n.signOn.Load()
 		syncing.Offer(cfg.Digests["DIRECTORY"])
+		groups.Offer("groups") // the same work, whichever servers a node has
+		groups.SetFailing(s.Source == nil)
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
@@ -61,7 +67,9 @@ func (n *Node) openSignOn() {
 		})
 	}, "DIRECTORY")
 	rpc.HandleOwn(n.cluster, MethodTestSignOn, func(ctx context.Context, t SignOnTest) (SignOnDiagnosis, error) {
-		return n.signOn.Load().Diagnose(ctx, naming.Composed(t.Login), t.Password), nil
+		s := n.signOn.Load()
+		s.Guard.Resume()
+		return s.Diagnose(ctx, naming.Composed(t.Login), t.Password), nil
 	})
 }
 

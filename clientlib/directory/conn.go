@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
+	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -72,8 +73,8 @@ func (c *Conn) server(e endpoint, plainOnLoopback bool) (*ldap.Conn, error) {
 	}
 	c.tracef("connected to %s and verified its certificate", e.server)
 	if account := c.source.Account; account != "" {
-		if err := conn.Bind(account, c.source.Password); err != nil {
-			return nil, fmt.Errorf("cannot log in as the search account %s: %w", account, explain(e.server, err))
+		if err := c.source.Guard.bind(c.ctx, conn, c.source, e.server); err != nil {
+			return nil, fmt.Errorf("cannot log in as the search account %s: %w", account, err)
 		}
 		c.tracef("logged in as the search account %s", account)
 	}
@@ -99,7 +100,11 @@ func (c *Conn) dial(e endpoint, plainOnLoopback bool) (*ldap.Conn, error) {
 	if remote, ok := raw.RemoteAddr().(*net.TCPAddr); e.secure || plainOnLoopback && ok && remote.IP.IsLoopback() {
 		return conn, nil
 	}
-	if err := startTLS(c.ctx, conn, raw, secure); err != nil {
+	err = startTLS(c.ctx, conn, raw, secure)
+	if refusal, ok := errors.AsType[*ldap.Error](err); ok && refusal.ResultCode < ldap.ErrorNetwork {
+		return nil, fmt.Errorf("StartTLS failed: %v; %s", err, needsCertificate)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("StartTLS failed: %w", err)
 	}
 	return conn, nil
@@ -127,24 +132,31 @@ func newConn(c net.Conn, secure bool) *ldap.Conn {
 	return conn
 }
 
+const needsCertificate = "check that the server has a certificate, which a new domain controller lacks"
+
+// AuthorityError reports that a server's certificate is signed by a CA that is not in Source.Roots.
+type AuthorityError struct{ error }
+
+// Unwrap returns a fax.Error.
+func (e AuthorityError) Unwrap() error { return e.error }
+
 // explain converts an LDAP error to a fax.Error that suggests a remedy.
 func explain(server string, err error) error {
-	var unknown x509.UnknownAuthorityError
 	switch {
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials):
-		return fax.Errorf(fax.BadLogin, "LDAP server %s refused the login: the name or the password is wrong", server)
+		return fax.Errorf(fax.BadLogin, "LDAP server %s refused the login: %s", server, refusalReason(err))
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidDNSyntax):
 		return fax.Errorf(fax.Invalid, "LDAP server %s needs a distinguished name, such as cn=reader,dc=example,dc=org; check the account and the base DN", server)
-	case errors.Is(err, io.EOF) && strings.HasPrefix(server, "ldaps:"):
-		return fax.Errorf(fax.Unavailable, "LDAP server %s closed the connection; if this is its port for StartTLS, usually 389, write ldap://", server)
+	case (errors.Is(err, io.EOF) || fault.HungUp(err)) && strings.HasPrefix(server, "ldaps:"):
+		return fax.Errorf(fax.Unavailable, "LDAP server %s closed the connection; if this is its port for StartTLS, usually 389, write ldap://; %s", server, needsCertificate)
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject):
 		return fax.Errorf(fax.NotFound, "LDAP server %s has no such base DN; check the part of the URL after the host", server)
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultOperationsError, ldap.LDAPResultInsufficientAccessRights, ldap.LDAPResultStrongAuthRequired):
 		return fax.Errorf(fax.NotAllowed, "LDAP server %s requires authentication: specify an account with read access (%v)", server, err)
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultSizeLimitExceeded, ldap.LDAPResultAdminLimitExceeded):
 		return fax.Errorf(fax.TooLarge, "LDAP server %s limits the number of results for this account, so the list would be incomplete; raise the limit (OpenLDAP: olcLimits with size.prtotal=unlimited) or add a filter to the URL", server)
-	case errors.As(err, &unknown):
-		return fax.Errorf(fax.Unavailable, "the certificate of %s is signed by an unknown authority; specify the file with your CA certificate", server)
+	case errors.As(err, new(x509.UnknownAuthorityError)), strings.Contains(err.Error(), x509.UnknownAuthorityError{}.Error()): // StartTLS keeps only the text
+		return AuthorityError{fax.Errorf(fax.Unavailable, "the certificate of %s is signed by an unknown authority; specify the file with your CA certificate", server)}
 	}
 	return fax.Errorf(fax.Unavailable, "LDAP server %s cannot be read: %v", server, err)
 }

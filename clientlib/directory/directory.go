@@ -22,6 +22,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/clientlib/ldif"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
 // faxFilter matches entries that have a fax number.
@@ -37,6 +38,7 @@ type Source struct {
 	Account  string // distinguished name or name@domain; empty means anonymous
 	Password string
 	Roots    *x509.CertPool // trusted CAs; nil means the system's
+	Guard    *Guard         // shared by the Sources of one Account; may be nil
 
 	// Referrals is a comma-separated list of the servers, as HOST or HOST:PORT, to which referrals
 	// are followed. They receive the passwords of Account and of the people they hold.
@@ -115,6 +117,9 @@ func SplitURLs(list string) []string {
 	return strings.Split(nextURL.ReplaceAllString(strings.TrimSpace(list), "\n$1"), "\n")
 }
 
+// URL returns the scheme, host and port of the source's LDAP URL.
+func (s *Source) URL() string { return s.server }
+
 // SameSearch reports whether s and other differ at most in their servers.
 func (s *Source) SameSearch(other *Source) bool {
 	return normalDN(s.base) == normalDN(other.base) && s.scope == other.scope && s.filter == other.filter
@@ -136,7 +141,7 @@ func CheckURL(address string) error {
 	return nil
 }
 
-// Trust sets s.Roots to the system's CAs plus the certificates in a PEM file.
+// Trust sets s.Roots to the system's CAs plus the certificates in a PEM or DER file.
 func (s *Source) Trust(file string) error {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -145,7 +150,7 @@ func (s *Source) Trust(file string) error {
 	if s.Roots, err = x509.SystemCertPool(); err != nil {
 		s.Roots = x509.NewCertPool()
 	}
-	if s.Roots.AppendCertsFromPEM(data) {
+	if s.Roots.AppendCertsFromPEM(settings.DERToPEM(data)) {
 		return nil
 	}
 	if block, _ := pem.Decode(data); block != nil && block.Type == "CERTIFICATE" {

@@ -18,6 +18,7 @@ const groupFilter = "(|(objectClass=group)(objectClass=groupOfNames)(objectClass
 // Membership holds the direct and indirect members of some groups.
 type Membership struct {
 	Unknown []string // requested groups that the directory does not have
+	Unclear []string // requested groups with an ambiguous name or hidden members
 
 	groups   map[string][]string // normalDN or uidKey of a member -> requested groups
 	stamps   map[string]int64    // by requested group
@@ -44,7 +45,7 @@ func (m Membership) Of(p Person) []string {
 		groups = append(groups, m.groups[uidKey(uid)]...)
 	}
 	slices.Sort(groups)
-	return slices.Compact(groups)
+	return slices.DeleteFunc(slices.Compact(groups), func(group string) bool { return slices.Contains(m.Unclear, group) })
 }
 
 // PrimaryOnly returns the sorted names of the groups that p is in only through a primary group
@@ -74,14 +75,17 @@ func relativeID(sid []byte) string {
 }
 
 // Membership reads the members of the named groups, including the members of nested groups. Each
-// name is a common name (cn) or a distinguished name. An ambiguous common name is an error.
-func (c *Conn) Membership(names []string) (Membership, error) {
-	m := Membership{groups: map[string][]string{}, stamps: map[string]int64{}, numbered: map[string][]string{}}
+// name is a common name (cn), a distinguished name, or else a sAMAccountName with or without DOMAIN\.
+//
+// An ambiguous name and hidden members are errors. The result then lists those groups as Unclear, and
+// is complete for the others. After any other error, Unclear is empty.
+func (c *Conn) Membership(names []string) (m Membership, unclear error) {
+	m = Membership{groups: map[string][]string{}, stamps: map[string]int64{}, numbered: map[string][]string{}}
 	if len(names) == 0 {
 		return m, nil
 	}
 	s := c.source
-	all, err := c.search(query{at: s.endpoint, base: s.groupBase(), scope: ldap.ScopeWholeSubtree, filter: groupFilter, attributes: []string{"cn", "gidNumber", "objectSid", "objectGUID", "entryCSN", "modifyTimestamp"}})
+	all, err := c.search(query{at: s.endpoint, base: s.groupBase(), scope: ldap.ScopeWholeSubtree, filter: groupFilter, attributes: []string{"cn", "sAMAccountName", "msDS-PrincipalName", "gidNumber", "objectSid", "objectGUID", "entryCSN", "modifyTimestamp"}})
 	if err != nil {
 		return m, err
 	}
@@ -102,8 +106,12 @@ func (c *Conn) Membership(names []string) (Membership, error) {
 	}
 	for _, name := range names {
 		queue := slices.Clone(byName[normalDN(name)])
+		if len(queue) == 0 {
+			queue = withAccountName(all, name)
+		}
 		if len(queue) > 1 {
-			return m, fax.Errorf(fax.Conflict, "%d groups are named %q; use a distinguished name, such as %s", len(queue), name, byDN[queue[0]].DN)
+			m.Unclear, unclear = append(m.Unclear, name), cmp.Or(unclear, errAmbiguous(name, queue, byDN))
+			continue
 		}
 		if len(queue) == 0 {
 			m.Unknown = append(m.Unknown, name)
@@ -119,14 +127,36 @@ func (c *Conn) Membership(names []string) (Membership, error) {
 				m.stamps[name] = max(m.stamps[name], group.stamp())
 			}
 			if ok && members[dn] == nil {
-				if members[dn], err = c.members(group); err != nil {
-					return m, err
+				members[dn], err = c.members(group)
+				if fax.KindOf(err) == fax.NotAllowed {
+					m.Unclear, unclear = append(m.Unclear, name), cmp.Or(unclear, err)
+				} else if err != nil {
+					return Membership{}, err
 				}
 			}
 			queue = append(queue, members[dn]...)
 		}
 	}
-	return m, nil
+	return m, unclear
+}
+
+// withAccountName returns the normalDN of the groups that have name as their sAMAccountName.
+func withAccountName(groups []entry, name string) (dns []string) {
+	short := name[strings.Index(name, `\`)+1:]
+	for _, g := range groups {
+		if fax.Names(g.values("sAMAccountName"), short) && (short == name || inDomainOf(name, g.DN, g.value("msDS-PrincipalName"))) {
+			dns = append(dns, normalDN(g.DN))
+		}
+	}
+	return dns
+}
+
+func errAmbiguous(name string, dns []string, groups map[string]entry) error {
+	var candidates []string
+	for _, dn := range slices.Sorted(slices.Values(dns)) {
+		candidates = append(candidates, groups[dn].DN)
+	}
+	return fax.Errorf(fax.Conflict, "%d groups are named %q; map one of them by its distinguished name: %s", len(dns), name, strings.Join(candidates, " | "))
 }
 
 func (s *Source) groupBase() string { return cmp.Or(s.GroupBase, s.domainBase()) }
@@ -188,8 +218,13 @@ func memberKeys(attributes []*ldap.EntryAttribute) (keys, next []string) {
 
 // hidesMembers reports whether a group that appears empty may have members that the search account
 // cannot read. It searches for the group with a "has no members" filter, which matches nothing if
-// the member attributes are hidden.
+// the member attributes are hidden. Active Directory treats a hidden attribute as absent, so there it
+// searches for an entry that names the group in memberOf.
 func (c *Conn) hidesMembers(group entry) bool {
+	if group.inActiveDirectory() {
+		found, err := c.search(query{at: group.at, base: c.source.domainBase(), scope: ldap.ScopeWholeSubtree, filter: "(memberOf=" + ldap.EscapeFilter(group.DN) + ")"})
+		return err != nil || len(found) > 0
+	}
 	found, err := c.search(query{at: group.at, base: group.DN, scope: ldap.ScopeBaseObject, filter: "(&(!(member=*))(!(uniqueMember=*)))"})
 	return err != nil || len(found) == 0
 }

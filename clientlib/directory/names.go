@@ -47,16 +47,16 @@ func (c *Conn) findExactly(attributes []string, value string, values func(*names
 // NAME@DOMAIN or DOMAIN\NAME.
 func (c *Conn) FindInDomain(name string) ([]Person, error) {
 	found, err := c.Find(fax.ShortLogin(name))
-	return slices.DeleteFunc(found, func(p Person) bool { return !p.inDomainOf(name) }), err
+	return slices.DeleteFunc(found, func(p Person) bool { return !inDomainOf(name, p.DN, p.names.downLevel) }), err
 }
 
-// inDomainOf reports whether the domain in a qualified name is that of p's entry. If the server
-// does not reveal the NetBIOS name for DOMAIN\NAME, the first label of the DNS name stands in, or
-// else the directory's root, such as o=court.
-func (p Person) inDomainOf(name string) bool {
+// inDomainOf reports whether the domain in a qualified name is that of an entry. If the server does
+// not reveal the entry's principalName, DOMAIN\NAME, the first label of the DNS name stands in for the
+// NetBIOS name, or else the directory's root, such as o=court.
+func inDomainOf(name, entryDN, principalName string) bool {
 	var labels []string
 	var root string
-	if dn, err := ldap.ParseDN(p.DN); err == nil {
+	if dn, err := ldap.ParseDN(entryDN); err == nil {
 		for _, rdn := range dn.RDNs {
 			if root = rdn.Attributes[0].Value; strings.EqualFold(rdn.Attributes[0].Type, "dc") {
 				labels = append(labels, root)
@@ -67,7 +67,7 @@ func (p Person) inDomainOf(name string) bool {
 	if !downLevel {
 		_, domain, _ = strings.Cut(name, "@")
 	}
-	netBIOS, _, known := strings.Cut(p.names.downLevel, `\`)
+	netBIOS, _, known := strings.Cut(principalName, `\`)
 	switch {
 	case domain != "" && strings.EqualFold(domain, strings.Join(labels, ".")):
 		return true

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -20,7 +19,7 @@ import (
 const personFilter = "(|(&(objectCategory=person)(objectClass=user))(&(objectClass=person)(uid=*)))"
 
 var personAttributes = []string{
-	"objectGUID", "sAMAccountName", "uid", "userPrincipalName", "displayName", "cn", "mail", "facsimileTelephoneNumber", "pwdLastSet", "pwdChangedTime",
+	"sAMAccountName", "uid", "userPrincipalName", "displayName", "cn", "mail", "facsimileTelephoneNumber", "pwdLastSet", "pwdChangedTime",
 	"entryCSN", "replPropertyMetaData", "msDS-PrincipalName", "gidNumber", "primaryGroupID",
 }
 
@@ -34,6 +33,8 @@ type Person struct {
 	// Stamp is the time of the entry's last change in Unix microseconds, the same at every server
 	// that has replicated it. It is 0 if the server does not reveal that.
 	Stamp int64
+	// StatusHidden is true if Active Directory withholds an attribute that could make Disabled true.
+	StatusHidden bool
 
 	version string
 	names   *names
@@ -82,7 +83,7 @@ func (c *Conn) readPeople(q query) (people []Person, err error) {
 	now := time.Now()
 	for _, e := range entries {
 		p := Person{DN: e.DN, PasswordVersion: cmp.Or(e.value("pwdLastSet"), e.value("pwdChangedTime")), Stamp: e.stamp(), at: e.at}
-		p.version = e.version(now)
+		p.version, p.StatusHidden = e.version(now), statusHidden(e, now)
 		p.names = &names{principals: e.values("userPrincipalName"), mails: e.values("mail"), uids: e.values("uid"),
 			downLevel: e.value("msDS-PrincipalName"), primaryGroups: groupNumbers(e.value("gidNumber"), e.value("primaryGroupID"))}
 		p.External = fax.External{
@@ -120,21 +121,28 @@ func disabled(e entry, now time.Time) bool {
 		accountDisable = 0x2 // a bit of Active Directory's userAccountControl
 		lockedForGood  = "000001010000Z"
 	)
-	number := func(attribute string) int64 {
-		n, _ := strconv.ParseInt(e.value(attribute), 10, 64) // 0 if absent
-		return n
-	}
-	expires, lastDay := number("accountExpires"), number("shadowExpire")
-	return number("userAccountControl")&accountDisable != 0 ||
-		expires > 0 && expires/1e7-fileTimeToUnix <= now.Unix() ||
+	expires, lastDay := e.time("accountExpires"), e.number("shadowExpire")
+	return e.number("userAccountControl")&accountDisable != 0 ||
+		!expires.IsZero() && !expires.After(now) ||
 		lastDay > 0 && lastDay <= now.Unix()/(24*3600) ||
 		e.value("pwdAccountLockedTime") == lockedForGood ||
 		strings.EqualFold(e.value("nsAccountLock"), "true")
 }
 
+// statusHidden implements Person.StatusHidden. Every user of Active Directory has both attributes.
+// Other servers store theirs only when they apply, so there a missing one reveals nothing.
+func statusHidden(e entry, now time.Time) bool {
+	return e.inActiveDirectory() && !disabled(e, now) && (e.value("userAccountControl") == "" || e.value("accountExpires") == "")
+}
+
+// InBase reports whether p's entry is below the base DN of the source's URL.
+func (c *Conn) InBase(p Person) bool {
+	return strings.HasSuffix(normalDN(p.DN), ","+normalDN(c.source.base))
+}
+
 // Verify checks p's password by logging in to the LDAP server that stores p's entry. The error is
-// of kind fax.BadLogin if the password is refused, and fax.Expired if it is correct but must be
-// changed.
+// of kind fax.BadLogin if the password is refused. If it is correct, the kind is fax.Expired if it
+// must be changed, and fax.NotAllowed if p may not log in at this time or place.
 func (c *Conn) Verify(p Person, password string) error {
 	if password == "" { // would be an anonymous login, which succeeds (RFC 4513, 5.1.2)
 		return fax.Errorf(fax.BadLogin, "the password is empty")
@@ -149,15 +157,19 @@ func (c *Conn) Verify(p Person, password string) error {
 		policy, _ = ldap.FindControl(result.Controls, ldap.ControlTypeBeheraPasswordPolicy).(*ldap.ControlBeheraPasswordPolicy)
 	}
 	refusal, _ := errors.AsType[*ldap.Error](err)
-	switch {
+	switch code := refusalCode(err); {
 	case policy != nil && (policy.Error == ldap.BeheraPasswordExpired || policy.Error == ldap.BeheraChangeAfterReset),
-		refusal != nil && (strings.Contains(err.Error(), "data 532") || strings.Contains(err.Error(), "data 773")): // Active Directory
+		code == codePasswordExpired, code == codeMustChange:
 		return fax.Errorf(fax.Expired, "the directory password of %s must be changed; change it in the directory, then log in again", p.Login)
 	case err == nil:
 		c.tracef("%s accepted the password", p.at.server)
 		return nil
 	case refusal == nil, refusal.ResultCode >= ldap.ErrorNetwork, ldap.IsErrorAnyOf(err, ldap.LDAPResultBusy, ldap.LDAPResultUnavailable):
 		return explain(p.at.server, err)
+	case code == codeLogonHours, code == codeWorkstation:
+		return fax.Errorf(fax.NotAllowed, "%s cannot log in: %s", p.DN, refusalReason(err))
+	case code != "":
+		return fax.Errorf(fax.BadLogin, "%s cannot log in: %s", p.DN, refusalReason(err))
 	}
 	return fax.Errorf(fax.BadLogin, "%s refused the password of %s: %.200v", p.at.server, p.DN, err)
 }

@@ -17,13 +17,13 @@ const (
 
 // versionAttributes are the attributes that entry.version depends on.
 var versionAttributes = []string{
-	"modifyTimestamp", "userAccountControl", "accountExpires", "pwdAccountLockedTime", "nsAccountLock", "shadowExpire",
+	"objectGUID", "modifyTimestamp", "userAccountControl", "accountExpires", "pwdAccountLockedTime", "nsAccountLock", "shadowExpire",
 }
 
 // version returns a text that changes with the entry. It includes the status, because an entry
 // expires, or is locked through a role, without being modified.
 func (e entry) version(now time.Time) string {
-	return fmt.Sprint(e.DN, e.value("modifyTimestamp"), disabled(e, now))
+	return fmt.Sprint(e.DN, e.value("modifyTimestamp"), disabled(e, now), statusHidden(e, now))
 }
 
 // Roster holds the people of one server. It must not be modified.
@@ -81,7 +81,7 @@ func (c *Conn) readChanges(old Roster, now time.Time) (people []Person, err erro
 		return nil, err
 	}
 	for _, e := range entries {
-		if i, ok := known[e.version(now)]; ok {
+		if i, ok := known[e.version(now)]; ok && e.value("modifyTimestamp") != "" {
 			people = append(people, old.People[i])
 			continue
 		}

@@ -51,6 +51,9 @@ func (e entry) value(attribute string) string {
 	return ""
 }
 
+// inActiveDirectory reports whether e has an objectGUID, which the query must have requested.
+func (e entry) inActiveDirectory() bool { return e.value("objectGUID") != "" }
+
 // search runs an LDAP query, follows referrals to allowed servers and returns the matching entries.
 // On error, it also returns the entries found so far.
 func (c *Conn) search(first query) (found []entry, err error) {

@@ -90,7 +90,7 @@ func TestReadPassesTheDefaultSizeLimit(t *testing.T) {
 func TestFindAndVerify(t *testing.T) {
 	server := directorytest.Start(t, directorytest.People(3), directorytest.Person("spaced", "jo smith"))
 	_, err := source(t, server.Plain+"/o=court").Connect(t.Context(), nil)
-	wantError(t, "sign-on requires TLS even on loopback", err, "StartTLS failed")
+	wantError(t, "sign-on requires TLS even on loopback", err, "unknown authority")
 
 	c := connect(t, source(t, server.Plain+"/o=court", server))
 	for login, want := range map[string]int{"P1": 1, "jo smith": 1, "jo  smith": 0, "p*": 0, "p1)(uid=*": 0, "reader": 0} {
@@ -180,7 +180,7 @@ func TestReferrals(t *testing.T) {
 		{"not allowed", "o=court", head.Host, both, "[p0]"},
 		{"the base is allowed", "ou=branch,o=court", branch.Host, both, "[far]"},
 		{"the base is not allowed", "ou=branch,o=court", head.Host, both, "add it to [DIRECTORY] REFERRALS"},
-		{"no trusted certificate", "o=court", branch.Host, both[:1], "StartTLS failed"},
+		{"no trusted certificate", "o=court", branch.Host, both[:1], "unknown authority"},
 	} {
 		s := source(t, head.Secure+"/"+c.base, c.trusted...)
 		s.Referrals = "other.invalid, " + c.allowed

@@ -2,6 +2,7 @@ package directory
 
 import (
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -15,18 +16,20 @@ const fileTimeToUnix = 11_644_473_600
 // Server identifies the server at the other end of c, by its address and certificate. The
 // certificate tells apart the domain controllers that share one host name.
 func (c *Conn) Server() string {
-	var certificate []byte
-	if state, _ := c.servers[c.source.endpoint].TLSConnectionState(); len(state.PeerCertificates) > 0 {
-		certificate = state.PeerCertificates[0].Raw
-	}
-	sum := sha256.Sum256(certificate)
+	sum := sha256.Sum256(c.Certificate().Raw)
 	return fmt.Sprintf("%s %x", strings.ToLower(c.source.addr), sum[:4])
+}
+
+// Certificate returns the certificate of the server at the other end of c.
+func (c *Conn) Certificate() *x509.Certificate {
+	state, _ := c.servers[c.source.endpoint].TLSConnectionState() // Connect always uses TLS
+	return state.PeerCertificates[0]
 }
 
 // stamp returns the time of the entry's last change in Unix microseconds, as every server that has
 // replicated the change reports it. It returns 0 if the server reveals no such time.
 func (e entry) stamp() int64 {
-	if len(e.GetEqualFoldRawAttributeValue("objectGUID")) > 0 {
+	if e.inActiveDirectory() {
 		// Active Directory sets modifyTimestamp when a change arrives, not when it was made.
 		return metadataStamp(e.GetEqualFoldRawAttributeValue("replPropertyMetaData"))
 	}

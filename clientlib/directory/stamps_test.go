@@ -37,16 +37,15 @@ func TestStamp(t *testing.T) {
 
 func TestTypedDomain(t *testing.T) {
 	const dn = "cn=Jo,ou=People,dc=hospital,dc=example"
-	openLDAP, activeDirectory := Person{DN: dn, names: &names{}}, Person{DN: dn, names: &names{downLevel: `HOSP\jo`}}
 	for name, want := range map[string][2]bool{
 		"jo@Hospital.example": {true, true}, "jo@clinic.example": {false, false}, "jo@hospital": {false, false}, "jo@": {false, false},
 		`hospital.example\jo`: {true, true}, `HOSPITAL\jo`: {true, false}, `hosp\jo`: {false, true}, `CLINIC\jo`: {false, false}, `EXAMPLE\jo`: {false, false},
 	} {
-		if got := [2]bool{openLDAP.inDomainOf(name), activeDirectory.inDomainOf(name)}; got != want {
+		if got := [2]bool{inDomainOf(name, dn, ""), inDomainOf(name, dn, `HOSP\jo`)}; got != want {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
 	}
-	if (Person{DN: "cn=Jo,o=court", names: &names{}}).inDomainOf(`CLINIC\jo`) {
+	if inDomainOf(`CLINIC\jo`, "cn=Jo,o=court", "") {
 		t.Error("an entry without a domain is in any domain")
 	}
 }

@@ -145,6 +145,7 @@ func (m Machine) Mail(values *settings.Values) (cfg node.Mail, err error) {
 // directory loads the two LDAP features: the address book, and login with directory passwords.
 func (m Machine) directory(cfg *node.Config, values *settings.Values) error {
 	d, search := values.Server().Directory, values.DirectorySearch()
+	guard := cfg.SignOn.Guard.For(cfg.Digests["DIRECTORY"]) // a pause outlasts changes to other sections
 	open := func(address string) (*directory.Source, error) {
 		server, err := directory.Parse(address)
 		if err == nil && d.Authority != "" {
@@ -156,7 +157,7 @@ func (m Machine) directory(cfg *node.Config, values *settings.Values) error {
 			return nil, fmt.Errorf("[DIRECTORY] settings: %w", err)
 		}
 		server.Account, server.Referrals, server.GroupBase = d.Account, search.Referrals, search.GroupBase
-		server.Group, server.LoginAttribute = search.BookGroup, search.LoginAttribute
+		server.Group, server.LoginAttribute, server.Guard = search.BookGroup, search.LoginAttribute, guard
 		server.Password, err = m.readSecret(values, "DIRECTORY", "PASSWORD")
 		return &server, err
 	}
@@ -167,7 +168,7 @@ func (m Machine) directory(cfg *node.Config, values *settings.Values) error {
 		}
 		cfg.Directory = &node.Directory{Source: server, Book: d.Book, Every: time.Duration(d.Hours) * time.Hour}
 	}
-	if cfg.SignOn = (node.SignOn{}); search.SignOn == "" {
+	if cfg.SignOn = (node.SignOn{Guard: guard}); search.SignOn == "" {
 		return nil
 	}
 	addresses := directory.SplitURLs(search.SignOn)
@@ -182,7 +183,14 @@ func (m Machine) directory(cfg *node.Config, values *settings.Values) error {
 		}
 		servers = append(servers, server)
 	}
-	cfg.SignOn = node.SignOn{Source: servers[0], Replicas: servers[1:], CreateAtLogin: !search.CreateAll, Every: search.Every, MaxMissing: search.MaxMissing}
+	cfg.SignOn = node.SignOn{
+		Source:        servers[0],
+		Replicas:      servers[1:],
+		Guard:         guard,
+		CreateAtLogin: !search.CreateAll,
+		Every:         search.Every,
+		MaxMissing:    search.MaxMissing,
+	}
 	return nil
 }
 

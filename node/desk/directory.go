@@ -13,8 +13,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/guesses"
 )
 
-// Directory is the LDAP directory. The kind of an error is NotFound for an unknown name, BadLogin
-// or Expired for a refusal, and Unavailable during an outage.
+// Directory is the LDAP directory. The kind of an error is NotFound for an unknown name, BadLogin,
+// Expired or NotAllowed for a refusal, and Unavailable during an outage.
 type Directory interface {
 	// Verify checks a password, and returns the command that creates or updates the person's account.
 	Verify(ctx context.Context, login, password string) (ledger.PutExternalAccount, error)
@@ -67,6 +67,9 @@ func (d *Desk) authenticateInDirectory(ctx context.Context, l fax.Login) (fax.Ac
 	case kind == fax.Expired: // as BadLogin, because clients would offer to change the password here
 		d.refused(l, err.Error())
 		return fax.Account{}, fax.Errorf(fax.BadLogin, "your directory password must be changed; change it in the directory, then log in again")
+	case kind == fax.NotAllowed: // the password was correct
+		d.refused(l, "directory: "+err.Error())
+		return fax.Account{}, fax.Errorf(fax.BadLogin, "the directory does not allow you to log in here or at this time; ask your administrator")
 	default:
 		return fax.Account{}, err
 	}

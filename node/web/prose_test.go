@@ -30,7 +30,7 @@ var proseReaders = map[string]int{
 
 	// Errors of libraries and other servers that have no type.
 	"clientlib/callback.go":                        1,
-	"clientlib/directory/people.go":                2,
+	"clientlib/directory/conn.go":                  1,
 	"cluster/ledger/internal/storage/bolt_file.go": 1,
 	"cluster/peer/version.go":                      2,
 	"node/internal/openid/identity.go":             1,

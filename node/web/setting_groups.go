@@ -77,10 +77,10 @@ var trunkGroups = []keyGroup{
 	}},
 }
 
+var certificatesGroup = keyGroup{msg("Certificates"), []keyLabel{{"AUTHORITYPEM", msg("Trusted certificates")}}}
+
 var mailGroups = []keyGroup{
-	{msg("Certificates"), []keyLabel{
-		{"AUTHORITYPEM", msg("Trusted certificates")},
-	}},
+	certificatesGroup,
 	{msg("Login with OAuth2"), []keyLabel{
 		{"OAUTHURL", msg("Token URL")},
 		{"OAUTHCLIENT", msg("Client ID")},

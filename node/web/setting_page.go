@@ -75,7 +75,9 @@ func (p *topicPage) Certificate() (pem string) {
 
 // NeedsAttention reports whether one of the fields is at fault, or must be entered again.
 func (p *topicPage) NeedsAttention(fields []settingField) bool {
-	return slices.ContainsFunc(fields, func(f settingField) bool { return f.Name == p.Form.Field || f.Secret && p.Form.Typed.Get(f.Name) != "" })
+	return slices.ContainsFunc(fields, func(f settingField) bool {
+		return f.Name == p.Form.Field || f.Secret && p.Form.Typed.Get(f.Name) != "" || f.Kind == "pem" && p.Suspect(f.Key)
+	})
 }
 
 func scopeParam(site, node string) string {

@@ -86,7 +86,7 @@ var mailTopic = topic{
 }
 
 var directoryTopic = topic{
-	Path: setupPath + "/directory", Title: msg("Directory"), section: "DIRECTORY",
+	Path: setupPath + "/directory", Title: msg("Directory"), section: "DIRECTORY", groups: []keyGroup{certificatesGroup},
 	About: msg("People sign in with their password from Active Directory or another LDAP directory."),
 	common: []commonKey{
 		{"SIGNON", msg("People who may sign in"), msg("An LDAP URL, such as ldaps://dc1.example/dc=example.")},

@@ -48,7 +48,7 @@ func Size[T any](short, long T) T {
 }
 
 // Release skips a test unless .ci/run full is running. It is for slow tests of the development
-// tools and of the build for other platforms.
+// tools, of the build for other platforms, and with a second domain controller.
 func Release(t testing.TB) {
 	t.Helper()
 	if os.Getenv("FAXMESH_TEST_RELEASE") != "1" {

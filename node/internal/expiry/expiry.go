@@ -43,6 +43,15 @@ func Secret(setting, date string) Credential {
 	return Credential{subject: setting, until: until, notice: Notice, warning: warning}
 }
 
+// SearchPassword describes the password of the directory's search account. A domain's passwords last
+// 42 days by default, so the warning starts in the last quarter.
+func SearchPassword(account string, set, until time.Time) Credential {
+	warning := fmt.Sprintf(
+		"the expiry date of the password of the search account %s is %s; an administrator must change it in the domain and here, or nobody can sign in",
+		account, day(until))
+	return Credential{subject: "DIRECTORY.PASSWORD", until: until, notice: until.Sub(set) / 4, warning: warning}
+}
+
 // Certificate describes the certificate in a PEM text that expires first. user is the setting,
 // section or destination that has the text. file is where it was read, or "".
 func Certificate(user, text, file string) Credential {
@@ -55,10 +64,16 @@ func Certificate(user, text, file string) Credential {
 	if len(all) == 0 || len(all) > maxBundle {
 		return Credential{}
 	}
-	c := slices.MinFunc(all, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	first := ServerCertificate(user, slices.MinFunc(all, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }))
+	first.file = file
+	return first
+}
+
+// ServerCertificate describes one certificate, such as the one that the server user presents.
+func ServerCertificate(user string, c *x509.Certificate) Credential {
 	warning := fmt.Sprintf(
 		"the expiry date of the certificate %s of %s is %s; an administrator must replace it", c.Subject, user, day(c.NotAfter))
-	return Credential{subject: user, until: c.NotAfter, notice: c.NotAfter.Sub(c.NotBefore) / 4, warning: warning, file: file}
+	return Credential{subject: user, until: c.NotAfter, notice: c.NotAfter.Sub(c.NotBefore) / 4, warning: warning}
 }
 
 // Token describes an API token, if it is in use.

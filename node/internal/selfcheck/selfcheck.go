@@ -99,7 +99,7 @@ const (
 // keeps an alarm raised until they work. Each node does so, because the others would hide its fault by doing
 // the work. The directory is tried only until it works, since its synchronization has an alarm.
 //
-// A wrong password could lock its account. So the directory's is not repeated, and a mail server's rarely.
+// A wrong password could lock its account. So directory.Guard blocks the directory's, and a mail server's is rarely repeated.
 // With a mail password, the nodes also take turns, and the later ones skip theirs after another's alarm.
 func (s *Service) Watch(ctx context.Context, topic string) {
 	defer s.Conditions.TestPassed(topic)
@@ -122,8 +122,8 @@ func (s *Service) Watch(ctx context.Context, topic string) {
 		case failure == "" && turn > 0 && s.failsElsewhere(topic):
 			due = time.Now().Add(selfTestEvery)
 		default:
-			settled := s.check(ctx, topic)
-			if settled && once {
+			passed := s.check(ctx, topic)
+			if passed && once {
 				<-ctx.Done()
 			}
 			since, due = time.Now(), time.Now().Add(selfTestEvery)
@@ -149,15 +149,15 @@ func (s *Service) mayRepeatLogin(refusedAt time.Time) bool {
 	return turn == s.turn(fax.TestMail) && time.Since(refusedAt) > pause*3/2
 }
 
-// check makes one test for Watch. It reports whether that has passed, or the directory has refused the login.
-func (s *Service) check(ctx context.Context, topic string) (settled bool) {
-	t := &trial{trialRequest: trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}, Config: s.Config}
+// check makes one test for Watch. It reports whether that has passed.
+func (s *Service) check(ctx context.Context, topic string) (passed bool) {
+	t := &trial{trialRequest: trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}, Config: s.Config, automatic: true}
 	t.run(ctx)
 	failure := t.steps.failure()
 	if failure != "" {
 		s.Conditions.TestFailed(s.Cluster.Name(), topic, failure)
 	}
-	return failure == "" || t.loginRefused
+	return failure == ""
 }
 
 func (s *Service) failsElsewhere(topic string) bool {
@@ -190,7 +190,7 @@ type trial struct {
 	cfg   Settings
 	steps testSteps
 
-	loginRefused bool // by the directory
+	automatic bool // no administrator has asked for it
 }
 
 func (s *Service) runTrial(ctx context.Context, q trialRequest) fax.SettingsTestResult {

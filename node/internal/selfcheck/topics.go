@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/faxmesh/faxmesh/clientlib/directory"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
@@ -81,10 +82,12 @@ func (t *trial) directory(ctx context.Context) {
 	if t.unsaved() {
 		signOn = &signon.Service{Settings: t.cfg.SignOn, Cluster: signOn.Cluster, Alive: signOn.Alive, Log: signOn.Log}
 	}
+	if !t.automatic {
+		t.cfg.SignOn.Guard.Resume()
+	}
 	if t.Passive { // reading a whole directory at every site would load the links
-		var d signon.Diagnosis
-		d, t.loginRefused = signOn.Probe(ctx)
-		t.addDiagnosis(d, "SIGNON", "ACCOUNT", "PASSWORD")
+		d := signOn.Probe(ctx)
+		t.addDiagnosis(d, suspectDirectoryKeys(d.Err, "SIGNON")...)
 		return
 	}
 	if book == nil || t.cfg.SignOn.Source != nil || t.Subject != "" {
@@ -92,14 +95,23 @@ func (t *trial) directory(ctx context.Context) {
 		if t.Password != "" {
 			password = &t.Password
 		}
-		t.addDiagnosis(signOn.Diagnose(ctx, naming.Composed(t.Subject), password), "SIGNON", "ACCOUNT", "PASSWORD")
+		d := signOn.Diagnose(ctx, naming.Composed(t.Subject), password)
+		t.addDiagnosis(d, suspectDirectoryKeys(d.Err, "SIGNON")...)
 	}
 	if book != nil && t.Subject == "" {
 		_, err := book.Source.Read(ctx)
-		t.check(err, "read the entries for the address book", "ADDRESS", "ACCOUNT", "PASSWORD")
+		t.check(err, "read the entries for the address book", suspectDirectoryKeys(err, "ADDRESS")...)
 		_, err = t.Mirror.Book(book)
 		t.check(err, fmt.Sprintf("the shared address book %q exists", book.Book), "BOOK")
 	}
+}
+
+// suspectDirectoryKeys returns the settings that can have caused err. url is the key of the LDAP URL.
+func suspectDirectoryKeys(err error, url string) []string {
+	if errors.As(err, new(directory.AuthorityError)) {
+		return []string{"AUTHORITYPEM"}
+	}
+	return []string{url, "ACCOUNT", "PASSWORD"}
 }
 
 func (t *trial) oidc(ctx context.Context) {

@@ -24,6 +24,7 @@ type Diagnosis struct {
 	Steps    []string `json:"steps"`              // that succeeded, in order
 	Warnings []string `json:"warnings,omitempty"` // about single people and groups
 	Failure  string   `json:"failure,omitempty"`  // of the step that ended the test
+	Err      error    `json:"-"`                  // the cause of Failure, at the node that made the test
 }
 
 func (d *Diagnosis) addf(format string, args ...any) {
@@ -44,6 +45,7 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 	for _, source := range s.reachableFirst() {
 		v, fault := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
 		if fault == nil {
+			v.diagnoseExpiry(&d, source)
 			if login == "" {
 				fault = v.diagnoseSync(&d)
 			} else {
@@ -60,27 +62,23 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 	if nodes, _ := s.Cluster.Ledger().DirectoryNodes(); s.Source == nil && len(nodes) > 0 {
 		err = fmt.Errorf("this node forwards logins to %s; run the test there", strings.Join(nodes, ", "))
 	}
-	if err != nil {
-		d.Failure = err.Error()
+	return DiagnosisOf(d.Steps, d.Warnings, err)
+}
+
+// Probe logs in to each server with the search account, and stops at the first failure.
+func (s *Service) Probe(ctx context.Context) (d Diagnosis) {
+	for _, source := range s.reachableFirst() {
+		conn, err := source.Connect(ctx, func(step string) { d.addf("%s", step) })
+		if err != nil {
+			return DiagnosisOf(d.Steps, nil, err)
+		}
+		conn.Close()
 	}
 	return d
 }
 
-// Probe logs in to each server with the search account, and stops at the first failure.
-func (s *Service) Probe(ctx context.Context) (d Diagnosis, loginRefused bool) {
-	for _, source := range s.reachableFirst() {
-		conn, err := source.Connect(ctx, func(step string) { d.addf("%s", step) })
-		if err != nil {
-			d.Failure = err.Error()
-			return d, fax.KindOf(err) == fax.BadLogin
-		}
-		conn.Close()
-	}
-	return d, false
-}
-
 func (v *view) diagnoseSync(d *Diagnosis) error {
-	p, accounts := v.plan(), 0
+	p, accounts := v.plan(true), 0
 	for _, known := range p.known {
 		if known.Account != "" {
 			accounts++
@@ -107,23 +105,30 @@ func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string) error
 	if err != nil {
 		return err
 	}
+	if p.StatusHidden {
+		return errHidden(p.Login)
+	}
 	d.addf("found %s: enabled, name %q, mail %q, fax %q", p.DN, p.FullName, p.Mail, p.Fax)
 	if password == nil {
 		d.addf("did not check a password")
-	} else if err := v.Verify(p, *password); err != nil {
+		err = v.CheckUsable(p)
+	} else {
+		err = v.Verify(p, *password)
+	}
+	if err != nil {
 		return err
 	}
 	mapper, err := agreed.ReadMapper(l)
 	if err != nil {
 		return err
 	}
-	m, err := v.Membership(mapper.Sources())
-	if err != nil {
-		return err
+	m, groupErr := v.Membership(mapper.Sources())
+	if groupErr != nil && len(m.Unclear) == 0 {
+		return groupErr
 	}
 	d.addf("member of these mapped directory groups: %s", listOrNone(m.Of(p)))
 	c := v.service.update(known)
-	c.Grants = mapper.Grants(append(m.Of(p), vanishedGroups(m, known)...))
+	c.Grants = mapper.Grants(append(m.Of(p), keptGroups(m, known)...))
 	preview, err := l.PreviewExternal(c)
 	if err != nil {
 		return err
@@ -131,14 +136,14 @@ func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string) error
 	d.Warnings = slices.Concat(d.Warnings, warnings(m.Unknown, preview), primaryGroupWarnings(m, p))
 	a := preview.Account
 	d.addf("logs in to account %s; groups: %s; departments: %s; rights: %s", a.Name, listOrNone(a.Groups), listOrNone(slices.Concat(c.Grants.Departments, c.Grants.Supervises)), a.Rights)
-	return nil
+	return groupErr
 }
 
 func listOrNone(names []string) string { return cmp.Or(strings.Join(names, ", "), "none") }
 
 // DiagnosisOf returns the Diagnosis of a test that has ended with err.
 func DiagnosisOf(steps, warnings []string, err error) Diagnosis {
-	d := Diagnosis{Steps: steps, Warnings: warnings}
+	d := Diagnosis{Steps: steps, Warnings: warnings, Err: err}
 	if err != nil {
 		d.Failure = err.Error()
 	}

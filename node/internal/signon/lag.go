@@ -1,6 +1,7 @@
 package signon
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,7 +21,6 @@ const maxLag = 24 * time.Hour
 // makes old data look new. The listing shows which facts have changed at that server.
 type listing struct {
 	people  map[string]fax.External // by ID
-	mapped  []string                // the groups that were read, sorted
 	awaited map[string]bool         // folded login names that the ledger has and the server lacks
 	roster  directory.Roster        // zero if the next synchronization must read all entries
 	mapper  *agreed.Mapper
@@ -34,6 +34,7 @@ type report struct {
 	passwordVersion string
 	absent          bool     // the server has no such entry; only person.Source and ID are set
 	excluded        bool     // the entry is outside the base or filter of SIGNON
+	hidden          bool     // see directory.Person.StatusHidden
 	previous        *listing // nil before this node's first synchronization with the server
 }
 
@@ -52,10 +53,11 @@ func (r report) follows(old ledger.Reading) bool {
 }
 
 // merge returns known, updated with the facts of r that are not older. Groups are left to
-// mergeGroups.
+// withGroups.
 func (r report) merge(known ledger.ExternalPerson) ledger.ExternalPerson {
 	next, disabled := known, r.person.Disabled || r.absent || r.excluded
 	switch status := known.Status; {
+	case r.hidden:
 	case disabled != known.Disabled && !r.changesStatus(known):
 	case r.absent:
 		if !known.Deleted {
@@ -69,7 +71,10 @@ func (r report) merge(known ledger.ExternalPerson) ledger.ExternalPerson {
 	if known.Account == "" {
 		next.Groups = ledger.Reading{}
 	}
-	r.person.Disabled = known.Person.Disabled
+	r.person.Disabled, r.passwordVersion = known.Person.Disabled, cmp.Or(r.passwordVersion, known.PasswordVersion)
+	if r.hidden { // other attributes may be hidden too
+		r.person.Mail, r.person.Fax = cmp.Or(r.person.Mail, known.Person.Mail), cmp.Or(r.person.Fax, known.Person.Fax)
+	}
 	same := r.person == known.Person && r.passwordVersion == known.PasswordVersion
 	switch {
 	case known.Account == "" && (r.absent || next.Disabled): // there is no account to describe
@@ -125,41 +130,11 @@ func (r report) changesDetails(known ledger.ExternalPerson) bool {
 		!lags(earlier.FullName, p.FullName, stored.FullName) && !lags(earlier.Fax, p.Fax, stored.Fax)
 }
 
-// groupStamps provides the times at which groups last changed; see directory.Membership.
-type groupStamps interface {
-	Stamp(group string) int64
-	Newest() int64
-}
-
-// mergeGroups returns known with the groups in memberOf, unless they are older than the known ones.
-// mapped lists the groups that were read. All lists are sorted.
-func (r report) mergeGroups(known ledger.ExternalPerson, memberOf, mapped []string, stamps groupStamps) ledger.ExternalPerson {
-	has := func(sorted []string, group string) bool { _, ok := slices.BinarySearch(sorted, group); return ok }
-	isNew := func(group string) bool { return r.previous != nil && !has(r.previous.mapped, group) }
-	old, read := known.Groups, ledger.Reading{Server: r.Server, Stamp: known.Groups.Stamp, At: r.At}
-	differs, newer := false, true
-	var kept []string // the known groups, and those that have just been mapped
-	for _, group := range slices.Concat(known.MemberOf, memberOf) {
-		was, is := slices.Contains(known.MemberOf, group), has(memberOf, group)
-		if has(mapped, group) && (was || isNew(group)) {
-			kept = append(kept, group)
-		}
-		if was != is && has(mapped, group) {
-			read.Stamp = max(read.Stamp, stamps.Stamp(group))
-			if was || !isNew(group) {
-				differs, newer = true, newer && stamps.Stamp(group) > old.Stamp
-			}
-		}
-	}
-	switch {
-	case old.Server == "":
-		read.Stamp = stamps.Newest()
-		known.Groups, known.MemberOf = read, memberOf
-	case differs && (newer || r.Server == old.Server || r.follows(old) && stamps.Newest() >= old.Stamp):
-		known.Groups, known.MemberOf = read, memberOf
-	default:
-		slices.Sort(kept)
-		known.MemberOf = slices.Compact(kept)
+// withGroups returns known with the groups that r's server reports. Nodes of release 0.8 compare
+// the reading with their own.
+func (r report) withGroups(known ledger.ExternalPerson, memberOf []string, m directory.Membership) ledger.ExternalPerson {
+	if known.Groups.Server == "" || !slices.Equal(known.MemberOf, memberOf) {
+		known.Groups, known.MemberOf = ledger.Reading{Server: r.Server, Stamp: m.Newest(), At: r.At}, memberOf
 	}
 	return known
 }

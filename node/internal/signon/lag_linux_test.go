@@ -1,6 +1,7 @@
 package signon
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -204,6 +205,12 @@ func (h *hospital) change(random *rand.Rand) int {
 	return i
 }
 
+// groupsElsewhere leaves the groups to another node.
+type groupsElsewhere struct{}
+
+func (groupsElsewhere) DoneElsewhere(context.Context) bool { return true }
+func (groupsElsewhere) SetFailing(bool)                    {}
+
 // TestLaggingServer lets south's server fall up to eight hours behind. Whatever south then reads,
 // the accounts stay as north has seen them, and no leaver logs in.
 func TestLaggingServer(t *testing.T) {
@@ -211,6 +218,7 @@ func TestLaggingServer(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			h, random := newHospital(t), rand.New(rand.NewPCG(seed, 0))
+			h.south.Groups = groupsElsewhere{}
 			h.check(h.Sync(t.Context()))
 			for step := range 40 {
 				changed := h.change(random)
@@ -238,6 +246,7 @@ func TestLaggingServer(t *testing.T) {
 				h.wantCurrent(fmt.Sprint("step ", step, " at south"))
 			}
 			// North is lost. South alone follows the remaining changes.
+			h.south.Groups = nil
 			h.replicate(len(h.backlog))
 			h.check(h.south.Sync(t.Context()))
 			for step := range 10 {

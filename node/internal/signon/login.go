@@ -34,7 +34,7 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 	defer cancel()
 	v, err := s.connect(ctx, source, nil)
 	if err != nil {
-		return c, err
+		return c, unavailable(err)
 	}
 	defer v.Close()
 	p, known, err := v.identify(who, func(leaver ledger.ExternalPerson) {
@@ -42,11 +42,14 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 			s.Log.Warn("cannot disable the account of a leaver; synchronization will", "account", leaver.Account, "err", err)
 		}
 	})
+	if err == nil && p.StatusHidden && known.Account == "" && who.LookupOnly && !who.AnyName { // no password will prove the status
+		return c, unavailable(errHidden(p.Login))
+	}
 	if err != nil || who.LookupOnly {
 		return s.update(known), err
 	}
 	if err := v.Verify(p, who.Password); err != nil {
-		if kind := fax.KindOf(err); kind != fax.BadLogin && kind != fax.Expired {
+		if kind := fax.KindOf(err); kind != fax.BadLogin && kind != fax.Expired && kind != fax.NotAllowed {
 			err = unavailable(err)
 		}
 		return c, err
@@ -58,10 +61,10 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 	if err != nil {
 		return c, err
 	}
-	if m, err := v.Membership(mapper.Sources()); err != nil {
+	if m, err := v.Membership(mapper.Sources()); err != nil && len(m.Unclear) == 0 {
 		s.Log.Warn("cannot read the directory groups of a new account; synchronization will add them", "login", p.Login, "err", err)
 	} else {
-		known = v.report(p).mergeGroups(known, m.Of(p), mapper.Sources(), m)
+		known = v.report(p).withGroups(known, m.Of(p), m)
 	}
 	c = s.update(known)
 	c.Grants, c.MemberOf = mapper.Grants(known.MemberOf), known.MemberOf
@@ -94,6 +97,8 @@ func (v *view) identify(who request, departed func(ledger.ExternalPerson)) (p di
 		switch merged := r.merge(known); {
 		case merged.Disabled && !known.Disabled:
 			departed(merged)
+		case merged.Disabled && r.hidden:
+			refusal = fax.Errorf(fax.BadLogin, "%v", errHidden(entry.Login))
 		case merged.Disabled:
 		case entry.Disabled, merged.Person.Login != r.person.Login, merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
 			refusal = errLagging(name)
@@ -156,6 +161,8 @@ func (v *view) explainAbsence(name string, departed func(ledger.ExternalPerson))
 		case err != nil:
 			return unavailable(err)
 		case !missing:
+		case r.hidden:
+			return unavailable(errHidden(name))
 		case !next.Disabled:
 			return errLagging(name)
 		case v.complete: // otherwise many people may be missing, which only a synchronization detects

@@ -27,17 +27,17 @@ type plan struct {
 	// fault explains why changes may be incomplete. The changes are safe to apply regardless.
 	fault error
 
-	known   map[string]ledger.ExternalPerson // by ID
-	later   []ledger.PutExternalAccount      // changes to enabled accounts, until plan appends them
-	mapper  *agreed.Mapper
-	mapped  []string
-	settled map[string]bool       // see listing
-	members *directory.Membership // nil if the groups cannot be read
+	known         map[string]ledger.ExternalPerson // by ID
+	later         []ledger.PutExternalAccount      // changes to enabled accounts, until plan appends them
+	mapper        *agreed.Mapper
+	decidesGroups bool                  // otherwise only new accounts get their groups from this server
+	settled       map[string]bool       // see listing
+	members       *directory.Membership // nil if the groups cannot be read
 }
 
 // plan computes the account changes that a synchronization with the server would make.
-func (v *view) plan() *plan {
-	p := &plan{view: v, settled: map[string]bool{}}
+func (v *view) plan(decidesGroups bool) *plan {
+	p := &plan{view: v, decidesGroups: decidesGroups, settled: map[string]bool{}}
 	// The ledger is read first, so that a change made while the server is read causes a conflict.
 	if p.known, p.fault = v.ledger().ExternalPeople(fax.SourceDirectory); p.fault != nil {
 		return p
@@ -45,7 +45,6 @@ func (v *view) plan() *plan {
 	if p.mapper, p.fault = agreed.ReadMapper(v.ledger()); p.fault != nil {
 		return p
 	}
-	p.mapped = p.mapper.Sources()
 	previous := cmp.Or(v.previous, &listing{})
 	roster, listErr := v.Refresh(previous.roster)
 	if roster.FullRead.Equal(previous.roster.FullRead) && reflect.DeepEqual(p.mapper, previous.mapper) {
@@ -60,7 +59,6 @@ func (v *view) plan() *plan {
 	if listErr == nil {
 		p.listing = &listing{
 			people:  make(map[string]fax.External, len(people)),
-			mapped:  p.mapped,
 			awaited: map[string]bool{},
 			roster:  roster,
 			mapper:  p.mapper,
@@ -71,8 +69,8 @@ func (v *view) plan() *plan {
 		}
 		leavers, p.fault = p.leavers(previous.people)
 	}
-	m, groupErr := v.Membership(p.mapped)
-	if p.fault = cmp.Or(listErr, p.fault, groupErr); groupErr == nil {
+	m, groupErr := v.Membership(p.mapper.Sources())
+	if p.fault = cmp.Or(listErr, p.fault, groupErr); groupErr == nil || len(m.Unclear) > 0 {
 		p.members = &m
 	}
 	p.warnings = append(warnings(m.Unknown, ledger.ExternalPreview{}), primaryGroupWarnings(m, people...)...)
@@ -102,26 +100,29 @@ func (v *view) plan() *plan {
 func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 	known := p.known[r.person.ID]
 	next := r.merge(known)
-	hasAccount := known.Account != "" || mayCreate && !next.Disabled
+	if r.hidden {
+		p.fault = cmp.Or(p.fault, errHidden(r.person.Login))
+	}
+	hasAccount := known.Account != "" || mayCreate && !next.Disabled && !r.hidden
 	if !hasAccount && !next.Disabled && !known.Disabled {
 		return
 	}
 	if !next.Disabled && (next.Person.Login != r.person.Login || r.person.Disabled || r.excluded) {
 		p.await(next)
 	}
-	if next.Disabled && !r.person.Disabled && entry.DN != "" {
+	if next.Disabled && !r.person.Disabled && !r.hidden && entry.DN != "" {
 		p.warnings = append(p.warnings, fmt.Sprintf("%s stays disabled, because another directory server has newer data; if all servers agree, disable and enable the entry", entry.DN))
 	}
 	current := next.Disabled == (entry.Disabled || entry.DN == "") && (entry.DN == "" || !next.Deleted)
 	regroup := hasAccount && p.members != nil && current
 	if regroup && entry.DN == "" {
 		next.MemberOf, next.Groups = nil, ledger.Reading{}
-	} else if regroup {
-		kept := vanishedGroups(*p.members, next)
+	} else if regroup && (p.decidesGroups || known.Account == "") {
+		kept := keptGroups(*p.members, next)
 		if len(kept) > 0 {
 			p.fault = cmp.Or(p.fault, errVanished(kept[0]))
 		}
-		next = r.mergeGroups(next, slices.Sorted(slices.Values(append(kept, p.members.Of(entry)...))), p.mapped, p.members)
+		next = r.withGroups(next, slices.Sorted(slices.Values(append(kept, p.members.Of(entry)...))), *p.members)
 	}
 	if p.settled[r.person.ID] && reflect.DeepEqual(next, known) { // a preview costs more than all the rest
 		return
@@ -163,11 +164,18 @@ func (p *plan) postpone(id string) {
 	}
 }
 
-// vanishedGroups returns the LDAP groups that a person was in and that are still mapped, but no
-// longer exist. It returns nil for a disabled person. The caller keeps these memberships, so that
-// renaming a group does not cut its members off from their faxes.
-func vanishedGroups(m directory.Membership, p ledger.ExternalPerson) []string {
-	return slices.DeleteFunc(slices.Clone(p.MemberOf), func(group string) bool { return p.Disabled || !fax.Names(m.Unknown, group) })
+// keptGroups returns the LDAP groups that a person was in and that are still mapped, but no
+// longer exist or are unclear. It returns nil for a disabled person. The caller keeps these
+// memberships, so that renaming a group does not cut its members off from their faxes.
+func keptGroups(m directory.Membership, p ledger.ExternalPerson) []string {
+	return slices.DeleteFunc(slices.Clone(p.MemberOf), func(group string) bool {
+		return p.Disabled || !fax.Names(m.Unknown, group) && !fax.Names(m.Unclear, group)
+	})
+}
+
+func errHidden(login string) error {
+	return fmt.Errorf("the search account cannot see whether people such as %s are disabled, so leavers keep their sessions; "+
+		"let it read userAccountControl and accountExpires (docs/setup/sign-on.md), at a domain controller rather than a global catalog", login)
 }
 
 func errVanished(group string) error {

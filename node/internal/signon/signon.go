@@ -6,7 +6,7 @@
 //
 // Of the nodes with the same settings, one synchronizes with each of their servers. Servers
 // replicate with a delay, so the ledger records where each fact about a person was read, and
-// report.merge keeps the newer one.
+// report.merge keeps the newer one. Groups are not merged: the whole cluster follows one server.
 package signon
 
 import (
@@ -20,6 +20,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/directory"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/expiry"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
@@ -37,6 +38,7 @@ const (
 type Settings struct {
 	Source        *directory.Source   // nil if the node has none
 	Replicas      []*directory.Source // further servers with the same data
+	Guard         *directory.Guard    // of all the node's sources, including the address book's
 	CreateAtLogin bool                // synchronization creates no accounts
 	Every         time.Duration       // between synchronizations
 	MaxMissing    int                 // percentage of accounts that may vanish from the directory at once
@@ -61,13 +63,22 @@ type Service struct {
 	// one. Failing receives the outcome of each round. Both may be nil.
 	SyncedElsewhere func(context.Context) bool
 	Failing         func(bool)
+	// Groups chooses the one node whose server decides group memberships. Nil means this node.
+	Groups interface {
+		DoneElsewhere(context.Context) bool
+		SetFailing(bool)
+	}
 
 	mu       sync.Mutex
 	problem  string
 	warnings []string // of the last synchronization
 
-	unreachable map[*directory.Source]bool // at the last attempt
-	histories   map[string]history         // by directory.Conn.Server
+	unreachable  map[*directory.Source]bool // at the last attempt
+	histories    map[string]history         // by directory.Conn.Server
+	password     expiry.Credential          // of the search account
+	certificates map[*directory.Source]expiry.Credential
+
+	groupSource *directory.Source // delivered the groups in the last call of Sync; may be nil
 }
 
 // request is the body of MethodVerify.
@@ -86,7 +97,8 @@ type verdict struct {
 
 // Verify checks a password in the directory, and returns the command that creates or updates the
 // person's account. The error's kind is NotFound if there is no such person or no directory,
-// BadLogin or Expired if the directory refuses the login, and Unavailable if no node can reach it.
+// BadLogin, Expired or NotAllowed if the directory refuses the login, and Unavailable if no node can
+// reach it.
 func (s *Service) Verify(ctx context.Context, login, password string) (ledger.PutExternalAccount, error) {
 	return s.verifyAnywhere(ctx, request{Login: login, Password: password})
 }

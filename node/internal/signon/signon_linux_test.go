@@ -50,12 +50,20 @@ func (s *site) Propose(_ context.Context, c ledger.Command) (ledger.Result, erro
 }
 
 func newSite(t testing.TB, records ...string) *site {
-	s := &site{t: t, server: directorytest.Start(t, records...)}
+	s := siteFor(t, nil)
+	s.server = directorytest.Start(t, records...)
+	s.Source = s.sourceOf(s.server)
+	return s
+}
+
+// siteFor returns a site that uses source instead of an OpenLDAP server.
+func siteFor(t testing.TB, source *directory.Source) *site {
+	s := &site{t: t}
 	var err error
 	s.ledger, err = ledger.Open(filepath.Join(t.TempDir(), "ledger.db"), slog.New(slog.DiscardHandler))
 	s.check(err)
 	t.Cleanup(func() { s.check(s.ledger.Close()) })
-	s.Service = &Service{Settings: Settings{Source: s.sourceOf(s.server), MaxMissing: 10}, Cluster: s, Alive: func() []string { return nil }, Log: slog.New(slog.DiscardHandler)}
+	s.Service = &Service{Settings: Settings{Source: source, MaxMissing: 10}, Cluster: s, Alive: func() []string { return nil }, Log: slog.New(slog.DiscardHandler)}
 	return s
 }
 
@@ -250,7 +258,7 @@ func TestGroups(t *testing.T) {
 	s.server.Set("cn=inner,o=court", "member", dn("person 1"))
 	s.server.Disable(dn("person 2"))
 	s.server.Set("cn=inner,o=court", "description", "secret")
-	s.sync("hides the members", "p0+administrator p1 p2!+administrator")
+	s.sync("hides the members", "p0+administrator p1 p2!")
 	s.server.Set("cn=inner,o=court", "description")
 	s.sync("", "p0 p1+administrator p2!")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/node/internal/expiry"
 )
 
 // Limits of a synchronization.
@@ -30,10 +31,14 @@ const (
 func (s *Service) Run(ctx context.Context) {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
 		err := s.register(ctx)
+		synced := false
 		if wait = cmp.Or(s.Every, registerEvery); err != nil { // no quorum, or a node of an older release
 			wait = registerRetry
 		} else if s.Source != nil {
-			err = s.syncIfDue(ctx)
+			synced, err = s.syncIfDue(ctx)
+		}
+		if s.Groups != nil {
+			s.Groups.SetFailing(!synced || s.groupSource == nil)
 		}
 		if s.report(ctx, err); s.Failing != nil {
 			s.Failing(err != nil)
@@ -62,32 +67,42 @@ func (s *Service) propose(ctx context.Context, c ledger.Command) error {
 }
 
 // syncIfDue calls Sync, unless this node has no quorum or another one synchronizes.
-func (s *Service) syncIfDue(ctx context.Context) error {
+func (s *Service) syncIfDue(ctx context.Context) (synced bool, err error) {
 	within, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
 	if s.Cluster.Fresh(within) != nil {
-		return nil // a lost quorum has its own alarm
+		return false, nil // a lost quorum has its own alarm
 	}
 	if s.SyncedElsewhere != nil && s.SyncedElsewhere(within) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.warnings = nil
 		clear(s.histories)
-		return nil
+		s.password = expiry.Credential{}
+		clear(s.certificates)
+		return false, nil
 	}
-	return s.Sync(ctx)
+	return true, s.Sync(ctx)
 }
 
 // Sync reads each of the node's servers once and applies the differences. After an error, some may
-// remain.
+// remain. Calls must not overlap.
+//
+// Groups are taken from one server until it fails. A server that has just returned may be stale.
 func (s *Service) Sync(ctx context.Context) error {
 	if err := s.eraseExpiredPasswords(ctx); err != nil {
 		return err
 	}
 	var fault error
 	var warnings []string
-	for _, source := range s.reachableFirst() {
-		more, err := s.syncWith(ctx, source)
+	sources := s.reachableFirst()
+	if i := slices.Index(sources, s.groupSource); i > 0 {
+		sources[0], sources[i] = sources[i], sources[0]
+	}
+	s.groupSource = nil
+	decidesGroups := s.Groups == nil || !s.Groups.DoneElsewhere(ctx)
+	for _, source := range sources {
+		more, err := s.syncWith(ctx, source, decidesGroups && s.groupSource == nil)
 		fault, warnings = cmp.Or(fault, err), append(warnings, more...)
 	}
 	slices.Sort(warnings)
@@ -106,16 +121,20 @@ func (s *Service) Sync(ctx context.Context) error {
 	return fault
 }
 
-// syncWith synchronizes with one server.
-func (s *Service) syncWith(ctx context.Context, source *directory.Source) (warnings []string, err error) {
+// syncWith synchronizes with one server, which becomes s.groupSource if there is none.
+func (s *Service) syncWith(ctx context.Context, source *directory.Source, decidesGroups bool) (warnings []string, err error) {
 	reading, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	v, err := s.connect(reading, source, nil)
 	if err != nil {
 		return nil, err
 	}
-	p := v.plan()
+	p := v.plan(decidesGroups)
+	v.watchExpiry(source)
 	v.Close()
+	if s.groupSource == nil && p.listing != nil && p.people > 0 && p.members != nil {
+		s.groupSource = source
+	}
 	for batch := range slices.Chunk(p.changes, proposeBatch) {
 		errs := make([]error, len(batch))
 		var done sync.WaitGroup

@@ -45,7 +45,7 @@ func (s *Service) connect(ctx context.Context, source *directory.Source, trace f
 		s.unreachable, s.histories = map[*directory.Source]bool{}, map[string]history{}
 	}
 	if s.unreachable[source] = err != nil; err != nil {
-		return nil, unavailable(err)
+		return nil, err
 	}
 	server := conn.Server()
 	return &view{conn, s.histories[server], s, server}, nil
@@ -62,7 +62,7 @@ func (v *view) awaits(name string) bool {
 func (v *view) report(p directory.Person) report {
 	p.Login = naming.Composed(p.Login)
 	return report{Reading: ledger.Reading{Server: v.server, Stamp: p.Stamp, At: fax.At(time.Now())},
-		person: p.External, passwordVersion: p.PasswordVersion, previous: v.previous}
+		person: p.External, passwordVersion: p.PasswordVersion, hidden: p.StatusHidden, previous: v.previous}
 }
 
 // absence returns the report that the server has no entry with the given ID.
@@ -82,7 +82,9 @@ func (v *view) confirmMissing(id string) (r report, missing bool, err error) {
 	found, err := v.FindID(id)
 	if len(elsewhere) > 0 {
 		r = v.report(elsewhere[0])
-		r.excluded = true
+		// Within the base, the filter may fail merely because it tests a hidden attribute.
+		r.hidden = r.hidden && v.InBase(elsewhere[0])
+		r.excluded = !r.hidden
 	}
 	return r, err == nil && len(found) == 0, err
 }

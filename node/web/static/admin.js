@@ -1,5 +1,5 @@
 // @ts-check
-// Conveniences of the administration pages: copying a command, a notice while a test runs, and the demo's controls.
+// Conveniences of the administration pages: copying a command, reading a certificate file, a notice while a test runs, and the demo's controls.
 import { post, say } from "./page.js";
 import { t } from "./text.js";
 
@@ -9,6 +9,27 @@ if (copy && navigator.clipboard) {
   const text = document.getElementById(copy.dataset.copy ?? "")?.textContent ?? "";
   copy.hidden = false;
   copy.onclick = () => navigator.clipboard.writeText(text).then(() => say(t("Copied.")), error => say(error.message));
+}
+
+for (const chooser of document.querySelectorAll("input")) {
+  const field = document.getElementById(chooser.dataset.certificate ?? "");
+  if (!(field instanceof HTMLTextAreaElement)) continue;
+  chooser.parentElement?.removeAttribute("hidden");
+  chooser.onchange = async () => {
+    for (const file of chooser.files ?? []) field.value = `${field.value}\n${await certificatesIn(file)}`.trim();
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  };
+}
+
+/**
+ * Returns a file as PEM text, which the server validates. Anything but PEM is taken for DER.
+ * @param {File} file
+ */
+async function certificatesIn(file) {
+  const text = await file.text();
+  if (text.includes("-----BEGIN ")) return text;
+  const bytes = Array.from(new Uint8Array(await file.arrayBuffer()), byte => String.fromCharCode(byte));
+  return `-----BEGIN CERTIFICATE-----\n${btoa(bytes.join(""))}\n-----END CERTIFICATE-----`;
 }
 
 addEventListener("submit", event => {

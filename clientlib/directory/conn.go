@@ -140,11 +140,17 @@ type AuthorityError struct{ error }
 // Unwrap returns a fax.Error.
 func (e AuthorityError) Unwrap() error { return e.error }
 
+// AccountError reports that a server has refused the search account, or requires one.
+type AccountError struct{ error }
+
+// Unwrap returns a fax.Error.
+func (e AccountError) Unwrap() error { return e.error }
+
 // explain converts an LDAP error to a fax.Error that suggests a remedy.
 func explain(server string, err error) error {
 	switch {
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials):
-		return fax.Errorf(fax.BadLogin, "LDAP server %s refused the login: %s", server, refusalReason(err))
+		return AccountError{fax.Errorf(fax.BadLogin, "LDAP server %s refused the login: %s", server, refusalReason(err))}
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidDNSyntax):
 		return fax.Errorf(fax.Invalid, "LDAP server %s needs a distinguished name, such as cn=reader,dc=example,dc=org; check the account and the base DN", server)
 	case (errors.Is(err, io.EOF) || fault.HungUp(err)) && strings.HasPrefix(server, "ldaps:"):
@@ -152,7 +158,7 @@ func explain(server string, err error) error {
 	case ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject):
 		return fax.Errorf(fax.NotFound, "LDAP server %s has no such base DN; check the part of the URL after the host", server)
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultOperationsError, ldap.LDAPResultInsufficientAccessRights, ldap.LDAPResultStrongAuthRequired):
-		return fax.Errorf(fax.NotAllowed, "LDAP server %s requires authentication: specify an account with read access (%v)", server, err)
+		return AccountError{fax.Errorf(fax.NotAllowed, "LDAP server %s requires authentication: specify an account with read access (%v)", server, err)}
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultSizeLimitExceeded, ldap.LDAPResultAdminLimitExceeded):
 		return fax.Errorf(fax.TooLarge, "LDAP server %s limits the number of results for this account, so the list would be incomplete; raise the limit (OpenLDAP: olcLimits with size.prtotal=unlimited) or add a filter to the URL", server)
 	case errors.As(err, new(x509.UnknownAuthorityError)), strings.Contains(err.Error(), x509.UnknownAuthorityError{}.Error()): // StartTLS keeps only the text

@@ -48,6 +48,11 @@ func (m Membership) Of(p Person) []string {
 	return slices.DeleteFunc(slices.Compact(groups), func(group string) bool { return slices.Contains(m.Unclear, group) })
 }
 
+// Excludes reports whether p is not in a group, and that group is neither Unknown nor Unclear.
+func (m Membership) Excludes(p Person, group string) bool {
+	return !slices.Contains(slices.Concat(m.Of(p), m.Unknown, m.Unclear), group)
+}
+
 // PrimaryOnly returns the sorted names of the groups that p is in only through a primary group
 // (gidNumber or primaryGroupID). Of omits them, because a primary group is usually a default
 // that nobody chose.

@@ -69,7 +69,7 @@ func (g *Guard) bind(ctx context.Context, conn *ldap.Conn, s *Source, server str
 	}
 	p := &pause{err: err, until: time.Now().Add(restrictedPause)}
 	if _, restricted := restrictions[refusalCode(refusal)]; !restricted {
-		p = &pause{err: fax.Errorf(fax.BadLogin, "%v; to avoid a lockout, it is tried again only after a change of the settings or in a test", err)}
+		p = &pause{err: AccountError{fax.Errorf(fax.BadLogin, "%v; to avoid a lockout, it is tried again only after a change of the settings or in a test", err)}}
 	}
 	g.accepted.Store(false)
 	g.pause.Store(p)

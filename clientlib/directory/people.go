@@ -140,6 +140,12 @@ func (c *Conn) InBase(p Person) bool {
 	return strings.HasSuffix(normalDN(p.DN), ","+normalDN(c.source.base))
 }
 
+// DisabledError reports that a server has refused a login because the account is disabled or has expired.
+type DisabledError struct{ error }
+
+// Unwrap returns a fax.Error.
+func (e DisabledError) Unwrap() error { return e.error }
+
 // Verify checks p's password by logging in to the LDAP server that stores p's entry. The error is
 // of kind fax.BadLogin if the password is refused. If it is correct, the kind is fax.Expired if it
 // must be changed, and fax.NotAllowed if p may not log in at this time or place.
@@ -168,6 +174,8 @@ func (c *Conn) Verify(p Person, password string) error {
 		return explain(p.at.server, err)
 	case code == codeLogonHours, code == codeWorkstation:
 		return fax.Errorf(fax.NotAllowed, "%s cannot log in: %s", p.DN, refusalReason(err))
+	case code == codeDisabled, code == codeAccountExpired:
+		return DisabledError{fax.Errorf(fax.BadLogin, "%s cannot log in: %s", p.DN, refusalReason(err))}
 	case code != "":
 		return fax.Errorf(fax.BadLogin, "%s cannot log in: %s", p.DN, refusalReason(err))
 	}

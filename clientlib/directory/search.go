@@ -3,6 +3,7 @@ package directory
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,9 @@ const (
 	maxEntries   = 250_000 // the capacity of a shared book
 	maxReferrals = 100     // followed in one search
 )
+
+// servicePartition matches Active Directory's referrals to its own data, which holds no people.
+var servicePartition = regexp.MustCompile(`(?i)/(CN=Configuration|DC=(Domain|Forest)DnsZones),`)
 
 // query is a search at one server.
 type query struct {
@@ -86,6 +90,9 @@ func (c *Conn) search(first query) (found []entry, err error) {
 		slices.Sort(r.Referrals)
 		for _, url := range slices.Compact(r.Referrals) {
 			next, ok := c.follow(q, url)
+			if !ok && servicePartition.MatchString(url) {
+				continue
+			}
 			if !ok {
 				c.tracef("skipped the referral to %.200s: the host is not in [DIRECTORY] REFERRALS", url)
 			} else if !slices.ContainsFunc(queue, next.sameBase) {

@@ -69,6 +69,12 @@ type errorSource struct {
 
 func (e *Error) Error() string { return e.Text }
 
+// A server's reasons for refusing a correct directory password.
+var (
+	ErrDirectoryPassword = Errorf(BadLogin, "your directory password must be changed; change it in the directory, then log in again")
+	ErrDirectoryForbids  = Errorf(BadLogin, "the directory does not allow you to log in here or at this time; ask your administrator")
+)
+
 // Errorf returns an *Error of the given kind with a formatted text.
 func Errorf(kind Kind, format string, args ...any) error {
 	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...), source: &errorSource{format, args}}

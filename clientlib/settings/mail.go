@@ -43,7 +43,7 @@ var mailKeys = []Key{
 	{Section: "MAIL", Name: "IMAPSECONDS", Kind: Number, Default: "30", Low: 1, High: 3600, Scope: OfCluster, Live: true, Help: "Seconds between two polls of the mailbox."},
 	{Section: "MAIL", Name: "MAXSIZE", Kind: Number, Default: "25", Low: 1, High: 64, Scope: OfCluster, Live: true, Help: "Maximum size of a mail to be faxed, in MiB."},
 	{Section: "MAIL", Name: "PERHOUR", Kind: Number, Default: "200", Low: 1, High: 100_000, Scope: OfCluster, Live: true, Help: "Faxes that an account may submit by mail per hour at this server. Further mails wait."},
-	{Section: "MAIL", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
+	{Section: "MAIL", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate; empty: the system's trusted CAs."},
 	{Section: "MAIL", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Live: true, Help: "PEM file with the CA certificates of SERVER and IMAPSERVER; empty: the system's trusted CAs."},
 	{Section: "MAIL", Name: "OAUTHURL", Kind: Text, High: 1000, Scope: OfCluster, Live: true, Help: "OAuth2 token endpoint, for SERVER and IMAPSERVER without a password."},
 	{Section: "MAIL", Name: "OAUTHCLIENT", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "OAuth2 client ID."},

@@ -15,7 +15,7 @@ var objectStoreKeys = []Key{
 	{Section: "OBJECTSTORE", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"URL", "AUTHORITYPEM"}, Scope: OfCluster, Live: true, Help: "Secret access key."},
 	expiryKey("OBJECTSTORE", "SECRET"),
 	{Section: "OBJECTSTORE", Name: "SECRETFILE", Kind: Text, File: true, High: 1000, Live: true, Help: "File with the secret access key, in place of SECRET."},
-	{Section: "OBJECTSTORE", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
+	{Section: "OBJECTSTORE", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate; empty: the system's trusted CAs."},
 	{Section: "OBJECTSTORE", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Live: true, Help: "PEM file with those CA certificates, in place of AUTHORITYPEM."},
 	{Section: "OBJECTSTORE", Name: "DAYS", Kind: Number, Default: "7", High: 36500, Scope: OfCluster, Live: true, Help: "Days for which a document stays on the servers."},
 	{Section: "OBJECTSTORE", Name: "RECALL", Kind: Flag, Default: "0", Scope: OfCluster, Live: true, Help: "Bring all documents back to the servers, and delete them from the store."},

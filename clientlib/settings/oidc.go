@@ -9,7 +9,7 @@ var oidcKeys = []Key{
 	{Section: "OIDC", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"ISSUER", "AUTHORITYPEM"}, Scope: OfCluster, Live: true, Help: "Client secret; empty: a public client."},
 	expiryKey("OIDC", "SECRET"),
 	{Section: "OIDC", Name: "SECRETFILE", Kind: Text, File: true, High: 1000, Live: true, Help: "File with the client secret, in place of SECRET. Bare file names in this section are relative to this settings file."},
-	{Section: "OIDC", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
+	{Section: "OIDC", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate; empty: the system's trusted CAs."},
 	{Section: "OIDC", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Live: true, Help: "PEM file with the CA certificate that signed the provider's certificate; empty: the system's trusted CAs."},
 	{Section: "OIDC", Name: "LABEL", Kind: Text, High: 64, Scope: OfCluster, Live: true, Help: "Text of the button on the sign-in page; empty: a generic text in the user's language."},
 	{Section: "OIDC", Name: "SCOPES", Kind: Text, Default: "profile email", High: 1000, Scope: OfCluster, Live: true, Help: "Space-separated scopes to request in addition to openid."},

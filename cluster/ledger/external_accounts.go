@@ -56,8 +56,18 @@ type externalState struct {
 	Granted         fax.Grants `msgpack:"g"`           // memberships that the provider added
 	MemberOf        []string   `msgpack:"m,omitempty"` // the provider's groups
 	PasswordVersion string     `msgpack:"v,omitempty"`
+	Removals        []Removal  `msgpack:"r,omitempty"` // since Revision9
 	// SuspendedMail holds the account's mail settings while the provider's address is unusable.
 	SuspendedMail *fax.MailAccount `msgpack:"s,omitempty"`
+}
+
+// removalsAfter returns the removals once read has changed the person's groups to memberOf.
+func (s *externalState) removalsAfter(memberOf []string, read Reading) []Removal {
+	all := slices.Clone(s.Removals)
+	for _, group := range s.MemberOf {
+		all = append(all, Removal{group, read})
+	}
+	return slices.DeleteFunc(all, func(r Removal) bool { return r.Read.Server == "" || slices.Contains(memberOf, r.Group) })
 }
 
 func externalKey(source, id string) string { return source + "\x00" + id }
@@ -121,6 +131,9 @@ func (c PutExternalAccount) apply(d *delta) (*fax.Job, error) {
 	if c.Grants != nil {
 		d.grantGroups(r, c.Grants.Groups)
 		d.grantDepartments(r, *c.Grants, stamp{"", c.Node, c.At})
+		if c.Readings != nil && d.usesRevision9() {
+			r.Sync.Removals = r.Sync.removalsAfter(c.MemberOf, c.Readings.Groups)
+		}
 		r.Sync.MemberOf = c.MemberOf
 	}
 	changed := p != old || len(d.writes) > writes || !slices.Equal(oldGroups, r.Groups)

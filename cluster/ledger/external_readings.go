@@ -27,6 +27,12 @@ type Readings struct {
 	Deleted  bool    `msgpack:"x,omitempty"` // the entry was absent, so Status.Stamp predates the departure
 }
 
+// Removal records that a directory server has shown a person's removal from a group.
+type Removal struct {
+	Group string  `msgpack:"g"`
+	Read  Reading `msgpack:"r"`
+}
+
 // ExternalPerson is the ledger's data about a person at an identity provider.
 type ExternalPerson struct {
 	Readings
@@ -34,6 +40,7 @@ type ExternalPerson struct {
 	Person          fax.External // zero without an account
 	PasswordVersion string
 	MemberOf        []string
+	Removals        []Removal // from groups that the person has not joined again
 }
 
 // Keys in the bucket inExternal. Their first byte cannot begin the name of an identity provider.
@@ -64,7 +71,7 @@ func (d *delta) externalPerson(source, id string) ExternalPerson {
 	p := ExternalPerson{Readings: d.readings(source, id)}
 	if r := d.externalAccount(source, id); r != nil {
 		p.Account, p.Person, p.PasswordVersion, p.MemberOf = r.Account.Name, *r.Account.External, r.Sync.PasswordVersion, r.Sync.MemberOf
-		p.Disabled = p.Person.Disabled
+		p.Disabled, p.Removals = p.Person.Disabled, r.Sync.Removals
 	}
 	return p
 }

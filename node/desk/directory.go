@@ -66,10 +66,10 @@ func (d *Desk) authenticateInDirectory(ctx context.Context, l fax.Login) (fax.Ac
 		return fax.Account{}, errBadCredentials
 	case kind == fax.Expired: // as BadLogin, because clients would offer to change the password here
 		d.refused(l, err.Error())
-		return fax.Account{}, fax.Errorf(fax.BadLogin, "your directory password must be changed; change it in the directory, then log in again")
+		return fax.Account{}, fax.ErrDirectoryPassword
 	case kind == fax.NotAllowed: // the password was correct
 		d.refused(l, "directory: "+err.Error())
-		return fax.Account{}, fax.Errorf(fax.BadLogin, "the directory does not allow you to log in here or at this time; ask your administrator")
+		return fax.Account{}, fax.ErrDirectoryForbids
 	default:
 		return fax.Account{}, err
 	}

@@ -115,7 +115,7 @@ func (r *request) signInAgain() (wrong string) {
 		v, err = r.visits.open(r.Context(), login)
 	}
 	if fax.KindOf(err) == fax.BadLogin {
-		return r.T("Incorrect name or password. Check whether Caps Lock is on.")
+		return badLoginText(r.Locale, err)
 	} else if err != nil {
 		return r.signInError(r.Locale, err)
 	}

@@ -167,3 +167,18 @@ func TestEnglishSaysServer(t *testing.T) {
 		}
 	}
 }
+
+func TestSignInGivesTheDirectorysReason(t *testing.T) {
+	german := catalog().Locale(locale.Match("de"), time.Time{})
+	for want, err := range map[string]error{
+		"Ihr Verzeichnispasswort muss geändert werden": fax.ErrDirectoryPassword,
+		"hier oder zu dieser Zeit nicht; wenden":       fax.ErrDirectoryForbids,
+		"Name oder Passwort ist falsch":                fax.Errorf(fax.BadLogin, "the account is blocked"),
+	} {
+		var form signInForm
+		new(Server).explainSignIn(german, &form, pendingSignIn{}, fax.Login{}, err)
+		if !strings.Contains(form.Wrong, want) {
+			t.Errorf("%q is shown as %q, want %q", err, form.Wrong, want)
+		}
+	}
+}

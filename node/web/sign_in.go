@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"encoding/base64"
+	"errors"
 	"html/template"
 	"net/http"
 	"strings"
@@ -140,7 +141,7 @@ func (s *Server) explainSignIn(l *locale.Locale, form *signInForm, p pendingSign
 	form.Wrong = s.signInError(l, err)
 	switch fax.KindOf(err) {
 	case fax.BadLogin:
-		form.Wrong = l.T("Incorrect name or password. Check whether Caps Lock is on.")
+		form.Wrong = badLoginText(l, err)
 		return
 	case fax.Expired:
 		form.Expired, form.Wrong = true, l.T("Your password must be changed. Enter it again, and choose a new one.")
@@ -170,6 +171,14 @@ func (s *Server) explainSignIn(l *locale.Locale, form *signInForm, p pendingSign
 	if err := s.askSecondFactor(form, p); err != nil {
 		form.Wrong = s.signInError(l, err)
 	}
+}
+
+// badLoginText returns the text for a login that was refused with fax.BadLogin.
+func badLoginText(l *locale.Locale, err error) string {
+	if errors.Is(err, fax.ErrDirectoryPassword) || errors.Is(err, fax.ErrDirectoryForbids) {
+		return l.ErrorText(err)
+	}
+	return l.T("Incorrect name or password. Check whether Caps Lock is on.")
 }
 
 // signInError returns the text that the sign-in page shows for err.

@@ -108,10 +108,17 @@ func (t *trial) directory(ctx context.Context) {
 
 // suspectDirectoryKeys returns the settings that can have caused err. url is the key of the LDAP URL.
 func suspectDirectoryKeys(err error, url string) []string {
-	if errors.As(err, new(directory.AuthorityError)) {
+	switch kind := fax.KindOf(err); {
+	case errors.As(err, new(directory.AuthorityError)):
 		return []string{"AUTHORITYPEM"}
+	case errors.As(err, new(directory.AccountError)):
+		return []string{"ACCOUNT", "PASSWORD"}
+	case kind == fax.Invalid: // a malformed distinguished name
+		return []string{url, "ACCOUNT"}
+	case kind == fax.Unavailable, kind == fax.NotFound, kind == fax.TooLarge:
+		return []string{url}
 	}
-	return []string{url, "ACCOUNT", "PASSWORD"}
+	return nil
 }
 
 func (t *trial) oidc(ctx context.Context) {

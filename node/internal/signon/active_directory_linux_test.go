@@ -23,6 +23,7 @@ func TestActiveDirectory(t *testing.T) {
 		fmt.Sprintf("dn: %s\nobjectClass: group\nsAMAccountName: Desk\nmember: %s\n\n", groupDN("Desk"), staffDN("ben")))
 	for name, test := range map[string]func(*site, *controller){
 		"hardened":        testHardenedDomain,
+		"hidden status":   testLoginRevealsStatus,
 		"search account":  testSearchAccount,
 		"people":          testRefusedPeople,
 		"two controllers": func(s *site, c *controller) { testTwoControllers(s, c, domain) },
@@ -75,6 +76,8 @@ func testHardenedDomain(s *site, c *controller) {
 		s.wantText("the test", s.Diagnose(s.t.Context(), login, nil).Failure, hidden)
 	}
 
+	s.wantText("the alarm", s.Sync(s.t.Context()), "(4, such as anna, ben, carla)")
+
 	// A filter on a hidden attribute stops matching people who have not left.
 	all := s.Source
 	filtered, err := directory.Parse(all.URL() + "/" + staffUnit + "???(|(userAccountControl=512)(cn=anna))")
@@ -95,6 +98,33 @@ func testHardenedDomain(s *site, c *controller) {
 	if s.epoch("ben") == sessions {
 		s.t.Error("ben's sessions outlast a reset of his password")
 	}
+}
+
+func testLoginRevealsStatus(s *site, c *controller) {
+	const hidden = "cannot see"
+	s.sync("", "anna ben carla")
+	c.change(compatibleDN, "delete", "member")
+	c.change(staffDN("anna"), "replace", "userAccountControl: 514")
+	c.change(staffDN("ben"), "replace", "accountExpires: 130000000000000000")
+	s.sync(hidden, "anna ben carla")
+	s.wantLogins(map[string]any{"anna": fax.BadLogin, "ben": fax.BadLogin})
+	s.sync(hidden, "anna! ben! carla")
+
+	c.change(staffDN("anna"), "replace", "userAccountControl: 512")
+	c.change(staffDN("ben"), "replace", "accountExpires: 0")
+	_, err := s.Verify(s.t.Context(), "anna", "wrong")
+	s.wantText("a wrong password", err, "the password is wrong")
+	_, err = s.Lookup(s.t.Context(), "anna")
+	s.wantText("a lookup without a password", err, hidden)
+	s.sync(hidden, "anna! ben! carla")
+	_, err = s.Identify(s.t.Context(), "anna")
+	s.check(err)
+	update, err := s.Verify(s.t.Context(), "anna", directorytest.Password)
+	s.check(err)
+	s.check(s.propose(s.t.Context(), update))
+	s.sync(hidden, "anna ben! carla")
+	c.permit(staffUnit, "OA;CIIO;RP;;bf967aba-0de6-11d0-a285-00aa003049e2")
+	s.sync("", "anna ben carla")
 }
 
 func testSearchAccount(s *site, c *controller) {
@@ -190,6 +220,11 @@ func testTwoControllers(s *site, first, domain *controller) {
 	s.sync("", "anna ben+administrator carla")
 
 	first.stop()
+	s.sync(first.host, "anna ben carla")  // the second still lists anna, and lacks ben
+	s.histories, s.unreachable = nil, nil // a restart
+	second.change(groupDN("Fax Admins"), "add", "member: "+staffDN("ben"))
+	s.sync(first.host, "anna ben+administrator carla")
+	s.wantText("the test", s.Diagnose(s.t.Context(), "anna", nil).Warnings, "stays out of the group")
 	promote(second, "carla")
 	second.change(staffDN("anna"), "replace", "userAccountControl: 514")
 	s.sync(first.host, "anna! ben carla+administrator")
@@ -199,4 +234,25 @@ func testTwoControllers(s *site, first, domain *controller) {
 	for range 2 {
 		s.sync("", "anna! ben carla+administrator")
 	}
+	steps := fmt.Sprint(s.Diagnose(s.t.Context(), "carla", nil).Steps)
+	s.wantText("the test", steps, second.host+" count")
+	s.wantText("the test", steps, first.host+" do not count")
+	if strings.Count(steps, "logs in to account") != 1 || strings.Contains(steps, "referral") {
+		s.t.Errorf("the test has the steps %s", steps)
+	}
+
+	promote(first, "carla")
+	s.sync("", "anna! ben carla+administrator")
+	first.change(groupDN("Fax Admins"), "delete", "member")
+	for range 2 {
+		s.sync("", "anna! ben carla")
+	}
+
+	// The second catches up. It may then give the membership back.
+	second.change(groupDN("Fax Admins"), "delete", "member")
+	s.sync("", "anna! ben carla")
+	promote(second, "carla")
+	s.sync("", "anna! ben carla")
+	first.stop()
+	s.sync(first.host, "anna! ben carla+administrator")
 }

@@ -42,15 +42,22 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 	if s.Source == nil {
 		err = s.errNoSource()
 	}
-	for _, source := range s.reachableFirst() {
+	sources, decidesGroups := s.groupOrder(ctx)
+	for _, source := range sources {
 		v, fault := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
 		if fault == nil {
 			v.diagnoseExpiry(&d, source)
-			if login == "" {
-				fault = v.diagnoseSync(&d)
+			if decidesGroups {
+				d.addf("the groups at %s count", source.URL())
 			} else {
-				fault = v.diagnoseLogin(&d, login, password)
+				d.addf("the groups at %s do not count now, because another directory server or node supplies them", source.URL())
 			}
+			if login == "" {
+				fault = v.diagnoseSync(&d, decidesGroups)
+			} else {
+				fault = v.diagnoseLogin(&d, login, password, decidesGroups)
+			}
+			decidesGroups = false
 			v.Close()
 		}
 		if err = cmp.Or(err, fault); fax.KindOf(fault) == fax.BadLogin {
@@ -77,8 +84,8 @@ func (s *Service) Probe(ctx context.Context) (d Diagnosis) {
 	return d
 }
 
-func (v *view) diagnoseSync(d *Diagnosis) error {
-	p, accounts := v.plan(true), 0
+func (v *view) diagnoseSync(d *Diagnosis, decidesGroups bool) error {
+	p, accounts := v.plan(decidesGroups, true), 0
 	for _, known := range p.known {
 		if known.Account != "" {
 			accounts++
@@ -92,7 +99,7 @@ func (v *view) diagnoseSync(d *Diagnosis) error {
 	return p.fault
 }
 
-func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string) error {
+func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string, decidesGroups bool) error {
 	l := v.ledger()
 	if err := fax.CheckLogin(login); err != nil {
 		return err
@@ -127,13 +134,17 @@ func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string) error
 		return groupErr
 	}
 	d.addf("member of these mapped directory groups: %s", listOrNone(m.Of(p)))
+	groups, withheld := v.groupsOf(p, known, m)
+	if !decidesGroups && known.Account != "" {
+		groups = known.MemberOf
+	}
 	c := v.service.update(known)
-	c.Grants = mapper.Grants(append(m.Of(p), keptGroups(m, known)...))
+	c.Grants = mapper.Grants(groups)
 	preview, err := l.PreviewExternal(c)
 	if err != nil {
 		return err
 	}
-	d.Warnings = slices.Concat(d.Warnings, warnings(m.Unknown, preview), primaryGroupWarnings(m, p))
+	d.Warnings = slices.Concat(d.Warnings, withheld, warnings(m.Unknown, preview), primaryGroupWarnings(m, p))
 	a := preview.Account
 	d.addf("logs in to account %s; groups: %s; departments: %s; rights: %s", a.Name, listOrNone(a.Groups), listOrNone(slices.Concat(c.Grants.Departments, c.Grants.Supervises)), a.Rights)
 	return groupErr

@@ -24,7 +24,9 @@ type listing struct {
 	awaited map[string]bool         // folded login names that the ledger has and the server lacks
 	roster  directory.Roster        // zero if the next synchronization must read all entries
 	mapper  *agreed.Mapper
-	settled map[string]bool // IDs of the accounts that needed no change and caused no warning
+	members directory.Membership
+	shown   map[removal]bool // whether the server has replicated each removal
+	settled map[string]bool  // IDs of the accounts that needed no change and caused no warning
 }
 
 // report is one server's data about a person.

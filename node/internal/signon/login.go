@@ -37,18 +37,28 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 		return c, unavailable(err)
 	}
 	defer v.Close()
-	p, known, err := v.identify(who, func(leaver ledger.ExternalPerson) {
+	departed := func(leaver ledger.ExternalPerson) {
 		if err := s.propose(ctx, s.update(leaver)); err != nil {
 			s.Log.Warn("cannot disable the account of a leaver; synchronization will", "account", leaver.Account, "err", err)
 		}
-	})
-	if err == nil && p.StatusHidden && known.Account == "" && who.LookupOnly && !who.AnyName { // no password will prove the status
+	}
+	p, known, err := v.identify(who, departed)
+	if err == nil && p.StatusHidden && (known.Account == "" || known.Disabled) && who.LookupOnly && !who.AnyName { // no password will prove the status
 		return c, unavailable(errHidden(p.Login))
 	}
 	if err != nil || who.LookupOnly {
 		return s.update(known), err
 	}
-	if err := v.Verify(p, who.Password); err != nil {
+	err = v.Verify(p, who.Password)
+	disabled := errors.As(err, new(directory.DisabledError))
+	if p.StatusHidden && (err == nil || disabled) && disabled != known.Disabled { // the login has revealed the status
+		known.Status = ledger.Reading{Server: v.server, Stamp: max(p.Stamp, known.Status.Stamp), At: fax.At(time.Now())}
+		known.Disabled, known.Person.Disabled, known.Deleted = disabled, disabled, false
+		if disabled {
+			departed(known)
+		}
+	}
+	if err != nil {
 		if kind := fax.KindOf(err); kind != fax.BadLogin && kind != fax.Expired && kind != fax.NotAllowed {
 			err = unavailable(err)
 		}
@@ -73,7 +83,8 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 
 // identify returns the one enabled entry that who.Login names, and the ledger's data about that
 // person merged with the entry. The error's kind is Unavailable if the server lags behind the
-// ledger. If the server shows a departure that the ledger lacks, identify calls departed.
+// ledger. If the server shows a departure that the ledger lacks, identify calls departed. An entry
+// with a hidden status may belong to a disabled account; only a login can tell.
 func (v *view) identify(who request, departed func(ledger.ExternalPerson)) (p directory.Person, next ledger.ExternalPerson, err error) {
 	name := who.Login
 	found, err := v.search(who)
@@ -97,10 +108,8 @@ func (v *view) identify(who request, departed func(ledger.ExternalPerson)) (p di
 		switch merged := r.merge(known); {
 		case merged.Disabled && !known.Disabled:
 			departed(merged)
-		case merged.Disabled && r.hidden:
-			refusal = fax.Errorf(fax.BadLogin, "%v", errHidden(entry.Login))
-		case merged.Disabled:
-		case entry.Disabled, merged.Person.Login != r.person.Login, merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
+		case merged.Disabled && (!r.hidden || len(found) > 1):
+		case merged.Disabled && !r.follows(known.Status), entry.Disabled, merged.Person.Login != r.person.Login, merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
 			refusal = errLagging(name)
 		default:
 			enabled, next = append(enabled, entry), merged

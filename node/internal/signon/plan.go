@@ -2,11 +2,11 @@ package signon
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/directory"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -31,13 +31,15 @@ type plan struct {
 	later         []ledger.PutExternalAccount      // changes to enabled accounts, until plan appends them
 	mapper        *agreed.Mapper
 	decidesGroups bool                  // otherwise only new accounts get their groups from this server
+	hidden        []string              // login names of the people whose status is hidden
 	settled       map[string]bool       // see listing
 	members       *directory.Membership // nil if the groups cannot be read
 }
 
-// plan computes the account changes that a synchronization with the server would make.
-func (v *view) plan(decidesGroups bool) *plan {
-	p := &plan{view: v, decidesGroups: decidesGroups, settled: map[string]bool{}}
+// plan computes the account changes that a synchronization with the server would make. If the groups
+// are this node's task, the server decides them if it is the first, or shows a new removal.
+func (v *view) plan(groupsHere, first bool) *plan {
+	p := &plan{view: v, decidesGroups: groupsHere && first, settled: map[string]bool{}}
 	// The ledger is read first, so that a change made while the server is read causes a conflict.
 	if p.known, p.fault = v.ledger().ExternalPeople(fax.SourceDirectory); p.fault != nil {
 		return p
@@ -60,6 +62,7 @@ func (v *view) plan(decidesGroups bool) *plan {
 		p.listing = &listing{
 			people:  make(map[string]fax.External, len(people)),
 			awaited: map[string]bool{},
+			shown:   map[removal]bool{},
 			roster:  roster,
 			mapper:  p.mapper,
 			settled: p.settled,
@@ -72,6 +75,12 @@ func (v *view) plan(decidesGroups bool) *plan {
 	m, groupErr := v.Membership(p.mapper.Sources())
 	if p.fault = cmp.Or(listErr, p.fault, groupErr); groupErr == nil || len(m.Unclear) > 0 {
 		p.members = &m
+	}
+	if p.listing != nil && p.members != nil {
+		p.listing.members = m
+		if p.noteRemovals(people) {
+			p.decidesGroups = groupsHere
+		}
 	}
 	p.warnings = append(warnings(m.Unknown, ledger.ExternalPreview{}), primaryGroupWarnings(m, people...)...)
 	for _, r := range leavers {
@@ -90,6 +99,9 @@ func (v *view) plan(decidesGroups bool) *plan {
 		}
 		p.add(v.report(person), person, len(same) == 1 && listErr == nil && !v.service.CreateAtLogin)
 	}
+	if len(p.hidden) > 0 {
+		p.fault = cmp.Or(p.fault, errHidden(p.hidden...))
+	}
 	p.changes = append(p.changes, p.later...)
 	slices.Sort(p.warnings)
 	p.warnings = slices.Compact(p.warnings)
@@ -101,7 +113,7 @@ func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 	known := p.known[r.person.ID]
 	next := r.merge(known)
 	if r.hidden {
-		p.fault = cmp.Or(p.fault, errHidden(r.person.Login))
+		p.hidden = append(p.hidden, r.person.Login)
 	}
 	hasAccount := known.Account != "" || mayCreate && !next.Disabled && !r.hidden
 	if !hasAccount && !next.Disabled && !known.Disabled {
@@ -113,7 +125,7 @@ func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 	if next.Disabled && !r.person.Disabled && !r.hidden && entry.DN != "" {
 		p.warnings = append(p.warnings, fmt.Sprintf("%s stays disabled, because another directory server has newer data; if all servers agree, disable and enable the entry", entry.DN))
 	}
-	current := next.Disabled == (entry.Disabled || entry.DN == "") && (entry.DN == "" || !next.Deleted)
+	current := r.hidden && entry.DN != "" || next.Disabled == (entry.Disabled || entry.DN == "") && (entry.DN == "" || !next.Deleted)
 	regroup := hasAccount && p.members != nil && current
 	if regroup && entry.DN == "" {
 		next.MemberOf, next.Groups = nil, ledger.Reading{}
@@ -122,7 +134,8 @@ func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 		if len(kept) > 0 {
 			p.fault = cmp.Or(p.fault, errVanished(kept[0]))
 		}
-		next = r.withGroups(next, slices.Sorted(slices.Values(append(kept, p.members.Of(entry)...))), *p.members)
+		groups, withheld := p.groupsOf(entry, next, *p.members)
+		next, p.warnings = r.withGroups(next, groups, *p.members), append(p.warnings, withheld...)
 	}
 	if p.settled[r.person.ID] && reflect.DeepEqual(next, known) { // a preview costs more than all the rest
 		return
@@ -173,9 +186,10 @@ func keptGroups(m directory.Membership, p ledger.ExternalPerson) []string {
 	})
 }
 
-func errHidden(login string) error {
-	return fmt.Errorf("the search account cannot see whether people such as %s are disabled, so leavers keep their sessions; "+
-		"let it read userAccountControl and accountExpires (docs/setup/sign-on.md), at a domain controller rather than a global catalog", login)
+func errHidden(logins ...string) error {
+	some := slices.Sorted(slices.Values(logins))[:min(len(logins), maxNamed)]
+	return fmt.Errorf("the search account cannot see whether some people are disabled (%d, such as %s), so leavers keep their sessions; "+
+		"let it read userAccountControl and accountExpires (docs/setup/sign-on.md), at a domain controller rather than a global catalog", len(logins), strings.Join(some, ", "))
 }
 
 func errVanished(group string) error {
@@ -258,7 +272,7 @@ func (p *plan) leavers(previous map[string]fax.External) (gone []report, err err
 		}
 	}
 	if p.people == 0 {
-		return gone, errors.New("the directory returned no people; check [DIRECTORY] SIGNON and the search account's permissions")
+		return gone, fax.Errorf(fax.NotFound, "the directory returned no people; check [DIRECTORY] SIGNON and the search account's permissions")
 	}
 	if len(missing) > limit(enabled) {
 		return gone, fmt.Errorf("%d of %d accounts are missing from the directory and remain enabled; check the search account's permissions, or raise [DIRECTORY] MAXMISSING if these people have left", len(missing), enabled)

@@ -15,6 +15,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/directory"
@@ -78,7 +79,7 @@ type Service struct {
 	password     expiry.Credential          // of the search account
 	certificates map[*directory.Source]expiry.Credential
 
-	groupSource *directory.Source // delivered the groups in the last call of Sync; may be nil
+	groupSource atomic.Pointer[directory.Source] // delivered the groups in the last call of Sync; may be nil
 }
 
 // request is the body of MethodVerify.

@@ -38,7 +38,7 @@ func (s *Service) Run(ctx context.Context) {
 			synced, err = s.syncIfDue(ctx)
 		}
 		if s.Groups != nil {
-			s.Groups.SetFailing(!synced || s.groupSource == nil)
+			s.Groups.SetFailing(!synced || s.groupSource.Load() == nil)
 		}
 		if s.report(ctx, err); s.Failing != nil {
 			s.Failing(err != nil)
@@ -88,23 +88,23 @@ func (s *Service) syncIfDue(ctx context.Context) (synced bool, err error) {
 // Sync reads each of the node's servers once and applies the differences. After an error, some may
 // remain. Calls must not overlap.
 //
-// Groups are taken from one server until it fails. A server that has just returned may be stale.
+// Groups are taken from one server until it fails, or another one shows a removal first.
 func (s *Service) Sync(ctx context.Context) error {
 	if err := s.eraseExpiredPasswords(ctx); err != nil {
 		return err
 	}
 	var fault error
 	var warnings []string
-	sources := s.reachableFirst()
-	if i := slices.Index(sources, s.groupSource); i > 0 {
-		sources[0], sources[i] = sources[i], sources[0]
-	}
-	s.groupSource = nil
-	decidesGroups := s.Groups == nil || !s.Groups.DoneElsewhere(ctx)
+	var groupSource *directory.Source
+	sources, groupsHere := s.groupOrder(ctx)
 	for _, source := range sources {
-		more, err := s.syncWith(ctx, source, decidesGroups && s.groupSource == nil)
+		more, hasGroups, err := s.syncWith(ctx, source, groupsHere, groupSource == nil)
 		fault, warnings = cmp.Or(fault, err), append(warnings, more...)
+		if hasGroups {
+			groupSource = source
+		}
 	}
+	s.groupSource.Store(groupSource)
 	slices.Sort(warnings)
 	warnings = slices.Compact(warnings)
 	s.mu.Lock()
@@ -121,20 +121,27 @@ func (s *Service) Sync(ctx context.Context) error {
 	return fault
 }
 
-// syncWith synchronizes with one server, which becomes s.groupSource if there is none.
-func (s *Service) syncWith(ctx context.Context, source *directory.Source, decidesGroups bool) (warnings []string, err error) {
+// groupOrder returns the node's servers, s.groupSource first, and whether the groups are this node's task.
+func (s *Service) groupOrder(ctx context.Context) (sources []*directory.Source, here bool) {
+	sources = s.reachableFirst()
+	if i := slices.Index(sources, s.groupSource.Load()); i > 0 {
+		sources[0], sources[i] = sources[i], sources[0]
+	}
+	return sources, s.Groups == nil || !s.Groups.DoneElsewhere(ctx)
+}
+
+// syncWith synchronizes with one server, and reports whether it is now the source of the groups.
+func (s *Service) syncWith(ctx context.Context, source *directory.Source, groupsHere, first bool) (warnings []string, hasGroups bool, err error) {
 	reading, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	v, err := s.connect(reading, source, nil)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	p := v.plan(decidesGroups)
+	p := v.plan(groupsHere, first)
 	v.watchExpiry(source)
 	v.Close()
-	if s.groupSource == nil && p.listing != nil && p.people > 0 && p.members != nil {
-		s.groupSource = source
-	}
+	hasGroups = (first || p.decidesGroups) && p.listing != nil && p.people > 0 && p.members != nil
 	for batch := range slices.Chunk(p.changes, proposeBatch) {
 		errs := make([]error, len(batch))
 		var done sync.WaitGroup
@@ -146,7 +153,7 @@ func (s *Service) syncWith(ctx context.Context, source *directory.Source, decide
 			if fax.KindOf(err) == fax.Conflict { // with another node or a login
 				p.postpone(batch[i].Person.ID)
 			} else if err != nil {
-				return p.warnings, err
+				return p.warnings, hasGroups, err
 			}
 		}
 	}
@@ -156,7 +163,7 @@ func (s *Service) syncWith(ctx context.Context, source *directory.Source, decide
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.histories[v.server] = history{cmp.Or(p.listing, v.previous), p.fault == nil}
-	return p.warnings, p.fault
+	return p.warnings, hasGroups, p.fault
 }
 
 // eraseExpiredPasswords erases the cached passwords that can no longer be used.
@@ -182,6 +189,9 @@ func (s *Service) report(ctx context.Context, err error) {
 	previous := s.problem
 	if s.problem = ""; err != nil && ctx.Err() == nil {
 		s.problem = fmt.Sprintf("accounts are not synchronized with the directory: %v", err)
+		if s.groupSource.Load() != nil { // a server has been read
+			s.problem = fmt.Sprintf("part of the directory is not synchronized: %v", err)
+		}
 	}
 	if s.problem != "" && s.problem != previous {
 		s.Log.Warn("cannot synchronize accounts with the directory; will retry", "err", err)

@@ -58,7 +58,11 @@ var voteStories = []voteStory{
 	{"both main servers stop in turn", "north south x", []string{
 		"watch x", "stop north", "stop south", "voters x", "start south north", "wait", "voters north"}},
 	{"all three main servers stop in turn", "north south west x", []string{
-		"watch x", "stop north", "stop south", "wait", "stop west", "voters x", "start north south west", "wait", "voters north south west"}},
+		"watch x", "stop north", "stop south", "stop west", "voters x", "start north south west", "wait", "voters north south west"}},
+	{"the last stops after the second has drained", "north south west x", []string{
+		"watch x", "stop north", "drain south", "stop south", "stop west", "voters x"}},
+	{"the last stops while the second drains", "north south west x", []string{
+		"watch x", "stop north", "drain south", "stop west", "voters x"}},
 	{"the status names the last voter", "north south west", []string{
 		"stop north", "stop south", "stop west", "start north south", "wait", "islands", "advice west"}},
 	{"a fourth replaces the absent one", "north south west east", []string{

@@ -27,6 +27,12 @@ func (p plan) mayTakeOver(n Node) bool {
 	return n.Known && n.permitted() && n.available() && !n.Far && !n.Apart && (n.Voter || !n.Branch || p.size() == 1)
 }
 
+// maySucceed is like mayTakeOver, but includes a node that has yet to become a standby.
+func (p plan) maySucceed(n Node) bool {
+	n.Known = n.Known || p.mayStandBy(n)
+	return p.mayTakeOver(n)
+}
+
 // heir returns the voter that leads after the departures, if there is one.
 func (p plan) heir() (Node, bool) {
 	return cheapest(p.where(func(n Node) bool { return n.Voter && p.mayTakeOver(n) && (n.Leader || n.ready()) }), p.heirCost)
@@ -98,7 +104,7 @@ func OutlookOf(nodes []Node, name string) Outlook {
 		return Pending
 	case p.survives():
 		return Dispensable
-	case p.safe("") && (p.size()%2 == 0 || slices.ContainsFunc(p.nodes, p.mayTakeOver)):
+	case p.safe("") && (p.size()%2 == 0 || slices.ContainsFunc(p.nodes, p.maySucceed)):
 		return Pending
 	}
 	return Indispensable

@@ -33,6 +33,9 @@ func TestDepartures(t *testing.T) {
 		{"A:vD B:v C:v D:vo E:vo", Pending, "demote D, demote E, lead B"},
 		{"A:vD B:f x:fB", Pending, "promote B, lead B, demote A"},
 		{"A:vD B:fo x:fB", Pending, "promote x, lead x, demote A"},
+		{"A:vD B:fo C:fo x:uB", Pending, "follow x, promote x, lead x, demote A"},
+		{"A:vD B:fD C:fo x:uB", Pending, "follow x, promote x, lead x, demote A"},
+		{"A:vD B:fo x:uBb", Indispensable, ""},
 		{"A:vD B:vD C:vo x:fB", Indispensable, "withdraw x"},
 	} {
 		nodes := nodesOf(c.nodes)

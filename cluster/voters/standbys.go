@@ -21,8 +21,8 @@ func (p plan) adjustStandbys() (Change, string) {
 			(!n.Link.Thin() || p.seats == 1 || len(ready) < p.vacancies() || p.needs(n) && !slices.ContainsFunc(ready, p.needs))
 	})
 	room := p.vacancies() + standbys - len(current)
-	if p.seats == 1 && !slices.ContainsFunc(current, func(n Node) bool { return n.Alive || n.Branch }) {
-		room = max(room, 1) // absent main servers must not keep a branch from borrowing the vote
+	if p.seats == 1 && !slices.ContainsFunc(current, func(n Node) bool { return n.available() || n.Branch }) {
+		room = max(room, 1) // absent or departing main servers must not keep a branch from borrowing the vote
 	}
 	var last Node // the standby to remove first
 	if room <= 0 {

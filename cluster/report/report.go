@@ -127,6 +127,8 @@ func (r Report) Advice() (warnings []string) {
 	}
 	switch {
 	case voters == 1 && r.hasBranches() && r.mainServers() < 3: // BranchWarnings gives the reason
+	case voters == 1 && r.mainServers() >= 3 && len(away) > 0:
+		warn("only one node is a voter: if it fails, the cluster loses its quorum; start the nodes that are away")
 	case len(r.Members) > 1 && voters == 1:
 		warn(oneVoterWarning)
 	case !r.Island && voters > 1 && up <= voters/2+1 && up < voters:

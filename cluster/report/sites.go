@@ -39,6 +39,8 @@ func (r Report) siteWarnings() (warnings []string) {
 			where = "the nodes without a [NODE] SITE"
 		}
 		switch {
+		case len(candidates) > 2 && n == 1:
+			remedy = "three nodes vote again when those at the other sites are up"
 		case len(candidates) > 2:
 			remedy = "set [NODE] VOTE=0 on all but one node there, or add nodes at the other sites"
 		case len(main) > 2:

@@ -21,6 +21,7 @@ func TestSiteWarnings(t *testing.T) {
 		{"A* A* B* B", 0, "site A, with 2 of 3 voters"},
 		{"A* B* B*", 0, "add a node at a third site"},
 		{"A* A* A* B* C*", 0, "VOTE=0 on all but one node there"},
+		{"A* B C", 0, "when those at the other sites are up"},
 		{"A* A* B* C!", 0, "let nodes at three sites vote"},
 		{"* * B*", 0, "the nodes without a [NODE] SITE"},
 		{"A* B* C*", 7, "at one site only: 7"},

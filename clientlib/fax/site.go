@@ -1,6 +1,9 @@
 package fax
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Site is a place whose nodes can fail together, and share its settings.
 //
@@ -54,6 +57,20 @@ func (all Sites) Name(id string) string {
 func (all Sites) IsBranch(name string) bool {
 	s, _ := all.Find(name)
 	return s.Branch
+}
+
+// PrepareJoin returns the edits that make the named site a branch or a main site before a server joins it.
+// It refuses to change the kind of a site that has a server.
+func (all Sites) PrepareJoin(name string, branch bool) ([]SettingEdit, error) {
+	switch site, _ := all.Find(name); {
+	case site.Branch == branch:
+		return nil, nil
+	case strings.TrimSpace(name) == "":
+		return nil, Errorf(Invalid, "Enter the name of the branch.")
+	case len(site.Nodes) > 0:
+		return nil, Errorf(Conflict, "%s already has a server, and is of the other kind. Change that on its page under Sites.", site.Name)
+	}
+	return []SettingEdit{{Name: BranchSetting, Site: name, Value: "1", Reset: !branch}}, nil
 }
 
 // Named returns r with the current names of its sites.

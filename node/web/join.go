@@ -117,17 +117,14 @@ func (r *request) prepareSite(name, kind string) error {
 	if err != nil {
 		return err
 	}
-	site, known := sites.Find(name)
-	switch branch := kind == branchSite.Value; {
-	case kind == "" && !known:
-		return fax.Errorf(fax.Invalid, "Choose whether the site is a main site or a branch.")
-	case kind == "" || branch == site.Branch:
+	if _, known := sites.Find(name); kind == "" && known {
 		return nil
-	case name == "":
-		return fax.Errorf(fax.Invalid, "Enter the name of the branch.")
-	case len(site.Nodes) > 0:
-		return fax.Errorf(fax.Conflict, "%s already has a server, and is of the other kind. Change that on its page under Sites.", site.Name)
-	default:
-		return r.setBranch(name, branch)
+	} else if kind == "" {
+		return fax.Errorf(fax.Invalid, "Choose whether the site is a main site or a branch.")
 	}
+	edits, err := sites.PrepareJoin(name, kind == branchSite.Value)
+	if len(edits) > 0 {
+		_, err = r.visit.ChangeSettings(r.Context(), edits)
+	}
+	return err
 }

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -130,8 +131,7 @@ func (a *app) joinTokenCommand() *cobra.Command {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				join := "sudo faxmeshd join"
 				if cmd.Flags().Changed("branch") {
-					edit := fax.SettingEdit{Name: fax.BranchSetting, Site: branch, Value: "1"}
-					if _, err := c.ChangeSettings(cmd.Context(), []fax.SettingEdit{edit}); err != nil {
+					if err := prepareBranch(cmd.Context(), c, branch); err != nil {
 						return err
 					}
 					join += " --site '" + terminal.Clean(branch) + "'"
@@ -158,6 +158,22 @@ func (a *app) joinTokenCommand() *cobra.Command {
 	cmd.Flags().IntVar(&hours, "hours", 24, "hours until the token expires")
 	cmd.Flags().StringVar(&branch, "branch", "", "make this site a branch before its server joins; other sites are main sites")
 	return cmd
+}
+
+func prepareBranch(ctx context.Context, c *clientlib.Client, name string) error {
+	nodes, err := c.Cluster(ctx)
+	if err != nil {
+		return err
+	}
+	var sites fax.Sites // one for each server, which is enough to find a site's kind
+	for _, n := range nodes {
+		sites = append(sites, fax.Site{Name: n.Node.Site, Former: n.FormerSiteNames, Nodes: []string{n.Node.Name}, Branch: n.Branch})
+	}
+	edits, err := sites.PrepareJoin(name, true)
+	if len(edits) > 0 {
+		_, err = c.ChangeSettings(ctx, edits)
+	}
+	return err
 }
 
 func (a *app) joinTokensCommand() *cobra.Command {

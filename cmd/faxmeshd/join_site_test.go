@@ -23,3 +23,12 @@ func TestChooseSite(t *testing.T) {
 		}
 	}
 }
+
+func TestNewSiteBesideBranches(t *testing.T) {
+	for _, branch := range []bool{false, true} {
+		sites := fax.Sites{{ID: "Bonn", Name: "Bonn"}, {ID: "Ulm", Name: "Ulm", Branch: branch}}
+		if notice := newSiteNotice(sites, "Ulmm"); strings.Contains(notice, "main server") != branch {
+			t.Errorf("with a branch: %v; the notice is %q", branch, notice)
+		}
+	}
+}

@@ -47,10 +47,10 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 		v, fault := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
 		if fault == nil {
 			v.diagnoseExpiry(&d, source)
-			if decidesGroups {
-				d.addf("the groups at %s count", source.URL())
-			} else {
+			if !decidesGroups {
 				d.addf("the groups at %s do not count now, because another directory server or node supplies them", source.URL())
+			} else if len(sources) > 1 {
+				d.addf("the groups at %s count", source.URL())
 			}
 			if login == "" {
 				fault = v.diagnoseSync(&d, decidesGroups)

@@ -338,3 +338,20 @@ func TestSeveralServers(t *testing.T) {
 	}
 	h.wantCurrent("without the first server")
 }
+
+// A lagging server that has supplied the groups must not keep a new member out once it has caught up.
+func TestNewMemberOutlastsFailovers(t *testing.T) {
+	h := newHospital(t)
+	h.put(1, employee{login: "anna", ward: "lab"})
+	h.replicate(1)
+	h.Replicas = []*directory.Source{h.south.Source}
+	h.check(h.Sync(t.Context()))
+	h.put(1, employee{login: "anna", ward: "ward"})
+	for _, source := range []*directory.Source{h.Source, h.south.Source, h.Source} {
+		h.groupSource.Store(source) // as after a failure of the other server
+		h.check(h.Sync(t.Context()))
+	}
+	h.replicate(1)
+	h.check(h.Sync(t.Context()))
+	h.wantCurrent("after the replication")
+}

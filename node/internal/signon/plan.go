@@ -37,7 +37,7 @@ type plan struct {
 }
 
 // plan computes the account changes that a synchronization with the server would make. If the groups
-// are this node's task, the server decides them if it is the first, or shows a new removal.
+// are this node's task, the server decides them if it is the first, or ahead of the ledger.
 func (v *view) plan(groupsHere, first bool) *plan {
 	p := &plan{view: v, decidesGroups: groupsHere && first, settled: map[string]bool{}}
 	// The ledger is read first, so that a change made while the server is read causes a conflict.

@@ -26,8 +26,9 @@ func (v *view) groupsOf(entry directory.Person, known ledger.ExternalPerson, m d
 	for _, r := range known.Removals {
 		if i := slices.Index(groups, r.Group); i >= 0 && !v.hasShown(removal{entry.ID, r}) {
 			groups = slices.Delete(groups, i, i+1)
-			warnings = append(warnings, fmt.Sprintf("%s stays out of the group %q, because another directory server has shown the removal; "+
-				"to restore the membership, remove it, wait for a synchronization, and add it again", entry.DN, r.Group))
+			warnings = append(warnings, fmt.Sprintf("%s stays out of the group %q, because another directory server lacks that membership; "+
+				"this resolves itself when the servers have replicated. If that server is gone and the person belongs in the group, "+
+				"remove the membership at the server whose groups count, wait for a synchronization, and add it again", entry.DN, r.Group))
 		}
 	}
 	slices.Sort(groups)
@@ -35,16 +36,17 @@ func (v *view) groupsOf(entry directory.Person, known ledger.ExternalPerson, m d
 }
 
 // noteRemovals records which known removals the server has replicated. It reports whether the server
-// has dropped a membership that the ledger still has.
-func (p *plan) noteRemovals(people []directory.Person) (dropped bool) {
+// is ahead of the ledger: it has dropped a membership, or restored one whose removal it has shown.
+func (p *plan) noteRemovals(people []directory.Person) (ahead bool) {
 	for _, entry := range people {
 		for _, r := range p.known[entry.ID].Removals {
 			key := removal{entry.ID, r}
 			p.listing.shown[key] = p.hasShown(key) || p.members.Excludes(entry, r.Group)
+			ahead = ahead || p.hasShown(key) && slices.Contains(p.members.Of(entry), r.Group)
 		}
 		for _, group := range p.known[entry.ID].MemberOf {
-			dropped = dropped || p.previous != nil && p.members.Excludes(entry, group) && slices.Contains(p.previous.members.Of(entry), group)
+			ahead = ahead || p.previous != nil && p.members.Excludes(entry, group) && slices.Contains(p.previous.members.Of(entry), group)
 		}
 	}
-	return dropped
+	return ahead
 }

@@ -88,7 +88,7 @@ func (s *Service) syncIfDue(ctx context.Context) (synced bool, err error) {
 // Sync reads each of the node's servers once and applies the differences. After an error, some may
 // remain. Calls must not overlap.
 //
-// Groups are taken from one server until it fails, or another one shows a removal first.
+// Groups are taken from one server until it fails, or another one is the first to show a removal or its reversal.
 func (s *Service) Sync(ctx context.Context) error {
 	if err := s.eraseExpiredPasswords(ctx); err != nil {
 		return err

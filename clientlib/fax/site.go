@@ -62,10 +62,11 @@ func (all Sites) IsBranch(name string) bool {
 // PrepareJoin returns the edits that make the named site a branch or a main site before a server joins it.
 // It refuses to change the kind of a site that has a server.
 func (all Sites) PrepareJoin(name string, branch bool) ([]SettingEdit, error) {
+	name = strings.TrimSpace(name)
 	switch site, _ := all.Find(name); {
 	case site.Branch == branch:
 		return nil, nil
-	case strings.TrimSpace(name) == "":
+	case name == "":
 		return nil, Errorf(Invalid, "Enter the name of the branch.")
 	case len(site.Nodes) > 0:
 		return nil, Errorf(Conflict, "%s already has a server, and is of the other kind. Change that on its page under Sites.", site.Name)

@@ -21,3 +21,31 @@ func TestPlace(t *testing.T) {
 		}
 	}
 }
+
+func TestPrepareJoin(t *testing.T) {
+	sites := Sites{
+		{Name: "Office", Former: []string{"Old"}, Nodes: []string{"north"}},
+		{Name: "Ashby", Nodes: []string{"ashby"}, Branch: true},
+		{Name: "Planned", Branch: true},
+	}
+	for _, c := range []struct {
+		name    string
+		branch  bool
+		edits   int
+		refused bool
+	}{
+		{"New", true, 1, false},
+		{"New", false, 0, false},
+		{"ashby", true, 0, false},
+		{"Planned", false, 1, false},
+		{"Ashby", false, 0, true},
+		{" office ", true, 0, true},
+		{"Old", true, 0, true},
+		{" ", true, 0, true},
+	} {
+		edits, err := sites.PrepareJoin(c.name, c.branch)
+		if len(edits) != c.edits || (err != nil) != c.refused || c.edits > 0 && edits[0].Reset == c.branch {
+			t.Errorf("PrepareJoin(%q, %v) = %v, %v", c.name, c.branch, edits, err)
+		}
+	}
+}

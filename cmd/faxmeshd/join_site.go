@@ -65,13 +65,9 @@ func newSiteNotice(sites fax.Sites, site string) string {
 	for _, s := range sites {
 		names = append(names, s.Name)
 	}
-	fact := fmt.Sprintf("%s is a new site", site)
+	fact := fmt.Sprintf("%s is a new main site", site)
 	if site == "" {
 		fact = "this server has no site"
 	}
-	notice := fmt.Sprintf("%s, so it gets no area code or trunk that is stored for another site (%s); if the server stands at one of those, correct [NODE] SITE", fact, strings.Join(names, ", "))
-	if slices.ContainsFunc(sites, func(s fax.Site) bool { return s.Branch }) {
-		notice += ". Unless you make its site a branch, it is a main server, which may vote and keep other sites' documents and backups"
-	}
-	return notice
+	return fmt.Sprintf("%s, so it gets no area code or trunk that is stored for another site (%s); if the server stands at one of those, correct [NODE] SITE", fact, strings.Join(names, ", "))
 }

@@ -18,17 +18,8 @@ func TestChooseSite(t *testing.T) {
 		if err != nil || s.site != want || !strings.Contains(prompts.String(), "2  Köln") {
 			t.Errorf("%q chose %q, %v\n%s", answers, s.site, err, &prompts)
 		}
-		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "Bonn, Köln") != (want == "Ulm" || want == "Born") {
+		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "new main site, so it gets no area code or trunk that is stored for another site (Bonn, Köln)") != (want == "Ulm" || want == "Born") {
 			t.Errorf("the notice for %s is %q", want, notice)
-		}
-	}
-}
-
-func TestNewSiteBesideBranches(t *testing.T) {
-	for _, branch := range []bool{false, true} {
-		sites := fax.Sites{{ID: "Bonn", Name: "Bonn"}, {ID: "Ulm", Name: "Ulm", Branch: branch}}
-		if notice := newSiteNotice(sites, "Ulmm"); strings.Contains(notice, "main server") != branch {
-			t.Errorf("with a branch: %v; the notice is %q", branch, notice)
 		}
 	}
 }

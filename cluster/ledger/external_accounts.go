@@ -37,6 +37,9 @@ type (
 		Readings *Readings `msgpack:"r,omitempty"`
 		// Existing prevents the creation of an account.
 		Existing bool `msgpack:"x,omitempty"`
+		// Unseen lists groups that MemberOf lacks because the directory server has yet to replicate
+		// the membership. No Removal is recorded for them. It needs Revision9.
+		Unseen []string `msgpack:"u,omitempty"`
 	}
 	// CachePassword stores the hash of a password that the identity provider has just accepted,
 	// for logins during an outage. An empty Hash erases the cached password. Sessions stay valid.
@@ -61,13 +64,15 @@ type externalState struct {
 	SuspendedMail *fax.MailAccount `msgpack:"s,omitempty"`
 }
 
-// removalsAfter returns the removals once read has changed the person's groups to memberOf.
-func (s *externalState) removalsAfter(memberOf []string, read Reading) []Removal {
+// removalsAfter returns the removals once c has changed the person's groups.
+func (s *externalState) removalsAfter(c PutExternalAccount) []Removal {
 	all := slices.Clone(s.Removals)
 	for _, group := range s.MemberOf {
-		all = append(all, Removal{group, read})
+		if !slices.Contains(c.Unseen, group) {
+			all = append(all, Removal{group, c.Readings.Groups})
+		}
 	}
-	return slices.DeleteFunc(all, func(r Removal) bool { return r.Read.Server == "" || slices.Contains(memberOf, r.Group) })
+	return slices.DeleteFunc(all, func(r Removal) bool { return r.Read.Server == "" || slices.Contains(c.MemberOf, r.Group) })
 }
 
 func externalKey(source, id string) string { return source + "\x00" + id }
@@ -132,7 +137,7 @@ func (c PutExternalAccount) apply(d *delta) (*fax.Job, error) {
 		d.grantGroups(r, c.Grants.Groups)
 		d.grantDepartments(r, *c.Grants, stamp{"", c.Node, c.At})
 		if c.Readings != nil && d.usesRevision9() {
-			r.Sync.Removals = r.Sync.removalsAfter(c.MemberOf, c.Readings.Groups)
+			r.Sync.Removals = r.Sync.removalsAfter(c)
 		}
 		r.Sync.MemberOf = c.MemberOf
 	}

@@ -252,7 +252,7 @@ func testTwoControllers(s *site, first, domain *controller) {
 	second.change(groupDN("Fax Admins"), "delete", "member")
 	s.sync("", "anna! ben carla")
 	promote(second, "carla")
-	for range 2 {
-		s.sync("", "anna! ben carla+administrator")
-	}
+	s.sync("", "anna! ben carla")
+	first.stop()
+	s.sync(first.host, "anna! ben carla+administrator")
 }

@@ -25,8 +25,9 @@ type listing struct {
 	roster  directory.Roster        // zero if the next synchronization must read all entries
 	mapper  *agreed.Mapper
 	members directory.Membership
-	shown   map[removal]bool // whether the server has replicated each removal
-	settled map[string]bool  // IDs of the accounts that needed no change and caused no warning
+	shown   map[removal]bool    // whether the server has replicated each removal
+	dropped map[membership]bool // the ledger's that the server may once have had; nil if the groups were not read
+	settled map[string]bool     // IDs of the accounts that needed no change and caused no warning
 }
 
 // report is one server's data about a person.

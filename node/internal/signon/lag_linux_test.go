@@ -339,19 +339,35 @@ func TestSeveralServers(t *testing.T) {
 	h.wantCurrent("without the first server")
 }
 
-// A lagging server that has supplied the groups must not keep a new member out once it has caught up.
-func TestNewMemberOutlastsFailovers(t *testing.T) {
+func TestGroupsAfterFailovers(t *testing.T) {
 	h := newHospital(t)
 	h.put(1, employee{login: "anna", ward: "lab"})
 	h.replicate(1)
 	h.Replicas = []*directory.Source{h.south.Source}
-	h.check(h.Sync(t.Context()))
-	h.put(1, employee{login: "anna", ward: "ward"})
-	for _, source := range []*directory.Source{h.Source, h.south.Source, h.Source} {
-		h.groupSource.Store(source) // as after a failure of the other server
+	syncFrom := func(source *directory.Source) { // as after a failure of the other server
+		h.groupSource.Store(source)
 		h.check(h.Sync(t.Context()))
 	}
+	syncFrom(h.Source)
+
+	h.put(1, employee{login: "anna", ward: "ward"})
+	syncFrom(h.Source)
+	syncFrom(h.south.Source)
+	syncFrom(h.Source)
+	h.wantCurrent("after a server that lacked the new membership has supplied the groups")
+
+	h.put(1, employee{login: "anna", ward: "icu"})
+	syncFrom(h.Source)
 	h.replicate(1)
-	h.check(h.Sync(t.Context()))
-	h.wantCurrent("after the replication")
+	syncFrom(h.Source)
+	h.wantCurrent("after the lagging server has received an outdated membership")
+
+	h.replicate(1)
+	syncFrom(h.Source)
+	h.put(1, employee{login: "anna", ward: "lab"})
+	syncFrom(h.Source)
+	h.put(1, employee{login: "anna", ward: "icu"})
+	h.replicate(2)
+	syncFrom(h.south.Source)
+	h.wantCurrent("after a removal and its reversal, of which the source has shown neither")
 }

@@ -32,6 +32,7 @@ type plan struct {
 	mapper        *agreed.Mapper
 	decidesGroups bool                  // otherwise only new accounts get their groups from this server
 	hidden        []string              // login names of the people whose status is hidden
+	unseen        map[string][]string   // by ID, the ledger's groups that the server has never shown
 	settled       map[string]bool       // see listing
 	members       *directory.Membership // nil if the groups cannot be read
 }
@@ -146,6 +147,9 @@ func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 	}
 	if regroup || known.Account == "" && hasAccount {
 		c.MemberOf, c.Grants = next.MemberOf, p.mapper.Grants(next.MemberOf)
+	}
+	if p.decidesGroups && p.ledger().Supports(ledger.Revision9) {
+		c.Unseen = p.unseen[r.person.ID]
 	}
 	preview, err := p.ledger().PreviewExternal(c)
 	p.warnings = append(p.warnings, warnings(nil, preview)...)

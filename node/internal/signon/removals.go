@@ -14,6 +14,9 @@ type removal struct {
 	ledger.Removal
 }
 
+// membership is that of the person with the given ID in a group.
+type membership struct{ id, group string }
+
 // hasShown reports whether the server is known to have replicated r.
 func (v *view) hasShown(r removal) bool {
 	return r.Read.Server == v.server || v.previous != nil && v.previous.shown[r]
@@ -26,8 +29,8 @@ func (v *view) groupsOf(entry directory.Person, known ledger.ExternalPerson, m d
 	for _, r := range known.Removals {
 		if i := slices.Index(groups, r.Group); i >= 0 && !v.hasShown(removal{entry.ID, r}) {
 			groups = slices.Delete(groups, i, i+1)
-			warnings = append(warnings, fmt.Sprintf("%s stays out of the group %q, because another directory server lacks that membership; "+
-				"this resolves itself when the servers have replicated. If that server is gone and the person belongs in the group, "+
+			warnings = append(warnings, fmt.Sprintf("%s stays out of the group %q, because another directory server has shown the removal; "+
+				"if that server is gone and the person belongs in the group, "+
 				"remove the membership at the server whose groups count, wait for a synchronization, and add it again", entry.DN, r.Group))
 		}
 	}
@@ -35,17 +38,29 @@ func (v *view) groupsOf(entry directory.Person, known ledger.ExternalPerson, m d
 	return groups, warnings
 }
 
-// noteRemovals records which known removals the server has replicated. It reports whether the server
-// is ahead of the ledger: it has dropped a membership, or restored one whose removal it has shown.
+// noteRemovals compares the server's groups with the ledger's. It reports whether the server is ahead:
+// it has just dropped a membership, or restored one whose removal it has reported.
 func (p *plan) noteRemovals(people []directory.Person) (ahead bool) {
+	p.listing.dropped, p.unseen = map[membership]bool{}, map[string][]string{}
+	compared := p.previous != nil && p.previous.dropped != nil
 	for _, entry := range people {
-		for _, r := range p.known[entry.ID].Removals {
+		known := p.known[entry.ID]
+		for _, r := range known.Removals {
 			key := removal{entry.ID, r}
 			p.listing.shown[key] = p.hasShown(key) || p.members.Excludes(entry, r.Group)
-			ahead = ahead || p.hasShown(key) && slices.Contains(p.members.Of(entry), r.Group)
+			ahead = ahead || r.Read.Server == p.server && slices.Contains(p.members.Of(entry), r.Group)
 		}
-		for _, group := range p.known[entry.ID].MemberOf {
-			ahead = ahead || p.previous != nil && p.members.Excludes(entry, group) && slices.Contains(p.previous.members.Of(entry), group)
+		for _, group := range known.MemberOf {
+			key := membership{entry.ID, group}
+			switch {
+			case !p.members.Excludes(entry, group):
+			case compared && slices.Contains(p.previous.members.Of(entry), group):
+				p.listing.dropped[key], ahead = true, true
+			case !compared, p.previous.dropped[key], known.Groups.Server == p.server:
+				p.listing.dropped[key] = true
+			default:
+				p.unseen[entry.ID] = append(p.unseen[entry.ID], group)
+			}
 		}
 	}
 	return ahead

@@ -93,7 +93,7 @@ func (c *controller) start() {
 	c.run("", "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", "key.pem", "-out", "cert.pem",
 		"-days", "365", "-subj", "/CN=dc", "-addext", "subjectAltName=IP:"+c.host)
 	c.server = exec.Command("/usr/sbin/samba", "--interactive", "--model=single", "--configfile="+filepath.Join(c.dir, smbConf))
-	for _, option := range []string{"server services=ldap", "interfaces="+c.host+"/8", "bind interfaces only=yes", "tls cafile=",
+	for _, option := range []string{"server services=ldap", "interfaces=" + c.host + "/8", "bind interfaces only=yes", "tls cafile=",
 		"tls keyfile=DIR/key.pem", "tls certfile=DIR/cert.pem", "pid directory=DIR", "ncalrpc dir=DIR/ncalrpc", "log file=DIR/log"} {
 		c.server.Args = append(c.server.Args, "--option="+strings.Replace(option, "DIR", c.dir, 1))
 	}

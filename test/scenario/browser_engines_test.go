@@ -149,8 +149,9 @@ func (u seat) workForADay() {
 	u.press(".mark-layer", "")
 	u.expect(`document.querySelectorAll(".mark").length`, "1")
 	u.press(".hand-over", "")
-	u.write("#forward-to", "nurse")
-	u.write("#forward-say", "Allergic to penicillin")
+	u.write("#forward-to", "nurse\r") // a click might only close the browser's suggestions
+	u.expect("document.activeElement.id", "forward-say")
+	u.keys("Allergic to penicillin")
 	u.press("#forward .main", "")
 	u.expect(`document.body.innerText.includes("With nurse")`, "true")
 

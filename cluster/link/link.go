@@ -26,9 +26,9 @@ import (
 // Probe timing and limits.
 const (
 	probeInterval         = 10 * time.Second
-	handshakeRounds       = 4 // rounds over which every responsive member gets a new handshake
-	maxHandshakesPerRound = 3 // a handshake costs a millisecond
-	coldStride            = 6 // rounds between the checks of minor links, if each needs a handshake
+	handshakeRounds       = 4  // rounds over which every responsive member gets a new handshake
+	maxHandshakesPerRound = 3  // a handshake costs a millisecond
+	coldStride            = 18 // rounds between the checks of minor links, if each needs a handshake
 	maxConcurrentProbes   = 8
 	connectTimeout        = 3 * time.Second
 	confirmAfter          = 6 * time.Second // longer than a stopping node waits for its last dial

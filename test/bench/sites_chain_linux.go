@@ -17,7 +17,7 @@ import (
 
 const (
 	chainSettling = 70 * time.Second // after the last start; a server's first backup and repair come after a minute
-	chainIdle     = 90 * time.Second
+	chainIdle     = 6 * time.Minute  // twice the period of the slowest routine, the link measurement
 	month         = 30 * 24 * time.Hour
 )
 

@@ -40,7 +40,7 @@ var (
 )
 
 const (
-	sitesTimeout = 15 * time.Minute // for one sandbox
+	sitesTimeout = 20 * time.Minute // for one sandbox
 	sitesDir     = "FAXMESH_BENCH_SITES"
 	sitesPart    = "FAXMESH_BENCH_SITES_PART"
 	chainPart    = "chain"

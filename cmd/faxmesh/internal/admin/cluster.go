@@ -134,7 +134,7 @@ func (a *app) joinTokenCommand() *cobra.Command {
 					if err := prepareBranch(cmd.Context(), c, branch); err != nil {
 						return err
 					}
-					join += " --site '" + terminal.Clean(branch) + "'"
+					join += " --site '" + terminal.Clean(strings.TrimSpace(branch)) + "'"
 				}
 				token, err := c.NewToken(cmd.Context(), uses, hours)
 				if err != nil {

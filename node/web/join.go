@@ -117,9 +117,11 @@ func (r *request) prepareSite(name, kind string) error {
 	if err != nil {
 		return err
 	}
-	if _, known := sites.Find(name); kind == "" && known {
+	_, known := sites.Find(name)
+	switch {
+	case kind == "" && (known || name == ""):
 		return nil
-	} else if kind == "" {
+	case kind == "":
 		return fax.Errorf(fax.Invalid, "Choose whether the site is a main site or a branch.")
 	}
 	edits, err := sites.PrepareJoin(name, kind == branchSite.Value)

@@ -108,6 +108,7 @@ func TestAddASiteAsksForItsKind(t *testing.T) {
 	c.setUp(c.admin.RenameSite(t.Context(), "", "Office"))
 	for _, step := range []struct{ form, want, branch string }{
 		{"site=Ashby", "Choose whether", ""},
+		{"uses=1", "faxmeshd join --token", ""},
 		{"kind=branch", "Enter the name", ""},
 		{"site=Office&kind=branch", "Office already has a server", ""},
 		{"site=Office", "--site Office", ""},

@@ -40,14 +40,14 @@ func TestNonVotersUpgradeTogether(t *testing.T) {
 	for i, name := range []string{"north", "south", "west"} {
 		r.add(t, previous, name, []string{fmt.Sprint("040", i)}, "NCFX_LINE1_USE=RECEIVE", "NCFX_LINE1_STATIONID=0400")
 	}
-	r.awaitRoles(t, "leader", "voter", "voter")
+	r.awaitVoters(t, "north", "south", "west")
 	r.redialSoon(t)
 	const noVote = "NCFX_NODE_VOTE=0" // on a busy machine, the roles would otherwise follow the measured links
 	for i, name := range []string{"ashby", "bray", "cole"} {
 		r.add(t, previous, name, []string{fmt.Sprint("030", i)}, noVote)
 	}
 	voters, others := r.nodes[:3], r.nodes[3:]
-	r.awaitRoles(t, "leader", "voter", "voter", "follower", "follower", "follower")
+	r.awaitVoters(t, "north", "south", "west")
 
 	var load quorumTraffic
 	endLoad, text := load.start(t, voters[1].login(t, "admin", adminPassword)), letter()
@@ -84,7 +84,7 @@ func TestNonVotersUpgradeTogether(t *testing.T) {
 	if repeated > broken {
 		t.Errorf("%d pages arrived twice, after %d broken calls", repeated, broken)
 	}
-	r.awaitRoles(t, "leader", "voter", "voter", "follower", "follower", "follower")
+	r.awaitVoters(t, "north", "south", "west")
 	r.expectSameState(t)
 }
 
@@ -115,19 +115,22 @@ func TestVotePassesBetweenReleases(t *testing.T) {
 	pass(upgraded, old)
 }
 
-// awaitRoles waits until all nodes are up and have these roles, in any order.
-func (r *rollingFixture) awaitRoles(t *testing.T, want ...string) {
+// awaitVoters waits until all nodes are up, and exactly the named ones vote. The names must be sorted.
+func (r *rollingFixture) awaitVoters(t *testing.T, want ...string) {
 	admin := r.nodes[0].login(t, "admin", adminPassword)
-	slices.Sort(want)
-	waitUntil(t, fmt.Sprint("the roles are ", want), readyTimeout, func() bool {
-		var roles []string
+	waitUntil(t, fmt.Sprint("all are up, and the voters are ", want), readyTimeout, func() bool {
+		var voters []string
+		up := 0
 		for _, s := range must(admin.Cluster(t.Context()))(t) {
 			if s.Alive {
-				roles = append(roles, s.Role)
+				up++
+			}
+			if s.Voter {
+				voters = append(voters, s.Node.Name)
 			}
 		}
-		slices.Sort(roles)
-		return slices.Equal(roles, want)
+		slices.Sort(voters)
+		return up == len(r.nodes) && slices.Equal(voters, want)
 	})
 }
 

@@ -73,13 +73,17 @@ func TestModelPlannedStops(t *testing.T) {
 	}
 }
 
-// stopBesideAbsent crashes the second of three nodes, and then stops the first. The third must keep
-// the quorum, and accept faxes.
+// stopBesideAbsent crashes one of the first two of three nodes, but not the leader, which may have the
+// only vote. It then stops the other. The third must keep the quorum, and accept faxes.
 func (w *world) stopBesideAbsent(step) {
 	w.settle()
-	w.crashNode(step{where: 1})
+	crashed := 1
+	if w.hosts[1].node.Cluster().IsLeader() {
+		crashed = 0
+	}
+	w.crashNode(step{where: crashed})
 	time.Sleep(20 * time.Second)
-	w.shutDown(w.hosts[0])
+	w.shutDown(w.hosts[1-crashed])
 	time.Sleep(20 * time.Second)
 	if last := w.hosts[2]; !last.node.Cluster().HasQuorum() {
 		w.fault(keepsWorking, "%s has no quorum after the planned stop", last.name)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/diskspace/diskspacetest"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
@@ -48,7 +49,8 @@ func TestAlarmForInodes(t *testing.T) {
 	})
 }
 
-// A full disk is reported even if no node can store the alarm.
+// A full disk is reported even if no node can store the alarm. Only some of the nodes are suspended:
+// once the quorum is lost, nothing makes the others write.
 func TestAlarmWithoutSpaceToStoreIt(t *testing.T) {
 	small := diskspacetest.Small(t, 512<<20)
 	as := testCluster{
@@ -56,15 +58,21 @@ func TestAlarmWithoutSpaceToStoreIt(t *testing.T) {
 		alter: func(_ string, c *Config) { c.Cluster.Room.MinFree = 1 },
 	}
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
-		admin := w.login("north", "admin")
+		admins := map[fax.AlarmSource]*clientlib.Client{}
+		for _, name := range names {
+			admins[fax.AlarmSource{Kind: fax.AlarmDisk, Node: name, Subject: "full"}] = w.login(name, "admin")
+		}
 		release := diskspacetest.Fill(t, small)
-		source := fax.AlarmSource{Kind: fax.AlarmDisk, Node: "north", Subject: "full"}
-		first := awaitAlarm(t, admin, source, true)
-		time.Sleep(time.Minute)
-		if later := awaitAlarm(t, admin, source, true); later != first {
-			t.Errorf("the alarm %+v became %+v", first, later)
+		for source, admin := range admins {
+			first := awaitAlarm(t, admin, source, true)
+			time.Sleep(time.Minute)
+			if later := awaitAlarm(t, admin, source, true); later != first {
+				t.Errorf("the alarm %+v became %+v", first, later)
+			}
 		}
 		release()
-		waitFor(t, "the alarm is gone", func() bool { return alarm.IndexActive(must(admin.Alarms(t.Context()))(t), source) < 0 })
+		for source, admin := range admins {
+			waitFor(t, "the alarm is gone", func() bool { return alarm.IndexActive(must(admin.Alarms(t.Context()))(t), source) < 0 })
+		}
 	})
 }

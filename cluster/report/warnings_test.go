@@ -76,3 +76,16 @@ func TestClosedPort(t *testing.T) {
 		t.Errorf("west warns %q", inside.Warnings)
 	}
 }
+
+// A cluster that gave up voters for a planned stop needs its servers back, not more of them.
+func TestAdviceAfterVotersWereReduced(t *testing.T) {
+	r := Report{Node: "north", Members: []Member{
+		{Name: "north", State: "up", Role: members.Voter},
+		{Name: "south", State: "away"},
+		{Name: "west", State: "away"},
+	}}
+	got := strings.Join(r.Advice(), "\n")
+	if !strings.Contains(got, "start the nodes that are away") || strings.Contains(got, "with three nodes") {
+		t.Errorf("the advice is:\n%s", got)
+	}
+}

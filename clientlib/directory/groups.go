@@ -90,7 +90,13 @@ func (c *Conn) Membership(names []string) (m Membership, unclear error) {
 		return m, nil
 	}
 	s := c.source
-	all, err := c.search(query{at: s.endpoint, base: s.groupBase(), scope: ldap.ScopeWholeSubtree, filter: groupFilter, attributes: []string{"cn", "sAMAccountName", "msDS-PrincipalName", "gidNumber", "objectSid", "objectGUID", "entryCSN", "modifyTimestamp"}})
+	all, err := c.search(query{
+		at:         s.endpoint,
+		base:       s.groupBase(),
+		scope:      ldap.ScopeWholeSubtree,
+		filter:     groupFilter,
+		attributes: []string{"cn", "sAMAccountName", "msDS-PrincipalName", "gidNumber", "objectSid", "objectGUID", "entryCSN", "modifyTimestamp"},
+	})
 	if err != nil {
 		return m, err
 	}
@@ -227,7 +233,8 @@ func memberKeys(attributes []*ldap.EntryAttribute) (keys, next []string) {
 // searches for an entry that names the group in memberOf.
 func (c *Conn) hidesMembers(group entry) bool {
 	if group.inActiveDirectory() {
-		found, err := c.search(query{at: group.at, base: c.source.domainBase(), scope: ldap.ScopeWholeSubtree, filter: "(memberOf=" + ldap.EscapeFilter(group.DN) + ")"})
+		filter := "(memberOf=" + ldap.EscapeFilter(group.DN) + ")"
+		found, err := c.search(query{at: group.at, base: c.source.domainBase(), scope: ldap.ScopeWholeSubtree, filter: filter})
 		return err != nil || len(found) > 0
 	}
 	found, err := c.search(query{at: group.at, base: group.DN, scope: ldap.ScopeBaseObject, filter: "(&(!(member=*))(!(uniqueMember=*)))"})

@@ -69,8 +69,17 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 		name := cmp.Or(site.Name, r.T("Servers without a site"))
 		names = append(names, option{site.Name, name})
 		if len(site.Servers) == 0 {
-			vacant.Rows = append(vacant.Rows, tableRow{Cells: []string{name}, Note: r.T(kindOf(site).Name), Link: siteAddress(name), Button: &button{Label: msg("Remove"), Action: "remove-site",
-				Values: url.Values{"site": {name}}, Warning: msg("The site's settings and trunks are removed with it. Its departments and their numbers stay, and still get colleagues' faxes: remove them under Routing.")}})
+			vacant.Rows = append(vacant.Rows, tableRow{
+				Cells: []string{name},
+				Note:  r.T(kindOf(site).Name),
+				Link:  siteAddress(name),
+				Button: &button{
+					Label:   msg("Remove"),
+					Action:  "remove-site",
+					Values:  url.Values{"site": {name}},
+					Warning: msg("The site's settings and trunks are removed with it. Its departments and their numbers stay, and still get colleagues' faxes: remove them under Routing."),
+				},
+			})
 			continue
 		}
 		if site.Name == "" || !site.Branch && len(sites) <= maxDetailed {
@@ -137,7 +146,10 @@ func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	if s.Detached && s.Alone == 0 {
 		shown.State.Text = r.T("Running, but cut off from the cluster")
 	}
-	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, s.ShortVersion(), link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
+	row := tableRow{
+		Cells: []string{s.Node.Name, shown.State.Text, s.ShortVersion(), link, shown.Disk, owed},
+		Note:  r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr,
+	}
 	if len(s.Lines) > 1 {
 		row.Button = drainButton(s.Node.Name, "", slices.ContainsFunc(s.Lines, func(l fax.LineState) bool { return l.Drained() }))
 	}

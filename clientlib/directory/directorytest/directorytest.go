@@ -213,7 +213,15 @@ func certify(t testing.TB, ip, certificate, key string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	like := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: ip}, NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(24 * time.Hour), IPAddresses: []net.IP{net.ParseIP(ip)}, IsCA: true, BasicConstraintsValid: true}
+	like := &x509.Certificate{
+		SerialNumber:          big.NewInt(1),
+		Subject:               pkix.Name{CommonName: ip},
+		NotBefore:             time.Now().Add(-time.Hour),
+		NotAfter:              time.Now().Add(24 * time.Hour),
+		IPAddresses:           []net.IP{net.ParseIP(ip)},
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+	}
 	signed, err := x509.CreateCertificate(rand.Reader, like, like, private.Public(), private)
 	if err != nil {
 		t.Fatal(err)

@@ -43,8 +43,8 @@ func (s *Service) verifyWith(ctx context.Context, source *directory.Source, who 
 		}
 	}
 	p, known, err := v.identify(who, departed)
-	if err == nil && p.StatusHidden && (known.Account == "" || known.Disabled) && who.LookupOnly && !who.AnyName { // no password will prove the status
-		return c, unavailable(errHidden(p.Login))
+	if err == nil && p.StatusHidden && (known.Account == "" || known.Disabled) && who.LookupOnly && !who.AnyName {
+		return c, unavailable(errHidden(p.Login)) // no password will prove the status
 	}
 	if err != nil || who.LookupOnly {
 		return s.update(known), err
@@ -109,7 +109,10 @@ func (v *view) identify(who request, departed func(ledger.ExternalPerson)) (p di
 		case merged.Disabled && !known.Disabled:
 			departed(merged)
 		case merged.Disabled && (!r.hidden || len(found) > 1):
-		case merged.Disabled && !r.follows(known.Status), entry.Disabled, merged.Person.Login != r.person.Login, merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
+		case merged.Disabled && !r.follows(known.Status),
+			entry.Disabled,
+			merged.Person.Login != r.person.Login,
+			merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
 			refusal = errLagging(name)
 		default:
 			enabled, next = append(enabled, entry), merged

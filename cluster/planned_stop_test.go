@@ -112,6 +112,23 @@ func TestPassVoteWhileBothStop(t *testing.T) {
 	}
 }
 
+// The standby's stop may begin after the leader has decided to promote it. A leader that left during
+// that promotion would leave two voters behind.
+func TestPassVoteAwaitsOwnOffer(t *testing.T) {
+	ground.Long(t)
+	withMachines(t, []string{"south"}, func(m machines) {
+		north := m.nodes["north"]
+		m.nodes["south"].AnnounceStop()
+		waitFor(m.t, "north knows", func() bool { return north.table.Departing("south") })
+		north.departure.offers.Store(true) // a simulated promotion
+		time.AfterFunc(time.Second, func() { north.departure.offers.Store(false) })
+		north.PassVote(m.t.Context())
+		if north.departure.offers.Load() {
+			m.t.Error("north stops during a promotion")
+		}
+	})
+}
+
 func TestPassVoteNeedsAFitSuccessor(t *testing.T) {
 	ground.Long(t)
 	reopen := func(m machines, alter func(*Options)) {

@@ -63,6 +63,11 @@ func (c Config) outlook(ctx context.Context) voters.Outlook {
 		names = append(names, m.Name)
 	}
 	positions := c.Ask(ctx, names, positionTimeout)
+	// This node may be promoting a standby that has begun to stop since. An earlier promotion shows in
+	// the voters, which are read below, and a later one sees the stop.
+	if c.Offers.Load() {
+		return voters.Pending
+	}
 	for _, m := range peers {
 		p := positions[m.Name]
 		// In release 0.8, the only voter offers its vote only while it stops.

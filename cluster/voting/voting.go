@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -87,6 +88,9 @@ func (c Config) Run(ctx context.Context) {
 			continue
 		}
 		nodes := c.nodeStates(c.Ask(ctx, c.aspirants(), positionTimeout))
+		if !slices.ContainsFunc(nodes, func(n voters.Node) bool { return n.Name == c.Name && n.Leader }) {
+			continue // the leadership was lost meanwhile, and Next might demote this node
+		}
 		past.annotate(nodes, time.Now())
 		change, name := voters.Next(nodes)
 		if change == voters.Nothing {

@@ -129,6 +129,21 @@ func TestPassVoteAwaitsOwnOffer(t *testing.T) {
 	})
 }
 
+// Nobody can take over from a node that reaches nobody, so its stop does not wait for the failure detector.
+func TestPassVoteWhileCutOff(t *testing.T) {
+	ground.Long(t)
+	withMachines(t, []string{"south", "west"}, func(m machines) {
+		leader := m.nodes[m.nodes["north"].Leader()]
+		m.net.Deafen(simulatedHost) // of all nodes
+		begun := time.Now()
+		leader.PassVote(m.t.Context())
+		if took := time.Since(begun); took > 4*time.Second {
+			m.t.Errorf("the stop is delayed by %v", took)
+		}
+		m.net.Mend()
+	})
+}
+
 func TestPassVoteNeedsAFitSuccessor(t *testing.T) {
 	ground.Long(t)
 	reopen := func(m machines, alter func(*Options)) {

@@ -9,14 +9,19 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/voters"
 )
 
-// releaseTimeout limits AwaitRelease. Slow machines and links extend it.
-const releaseTimeout = 10 * time.Second
+// Limits of AwaitRelease. Slow machines and links extend them.
+const (
+	releaseTimeout = 10 * time.Second
+	silenceTimeout = 3 * time.Second // while no peer responds
+)
 
 var (
 	errNoSuccessor = errors.New("too few other nodes are up, near and able to vote")
+	errCutOff      = errors.New("no other node that could take over responds")
 	errOwnDisk     = errors.New("this node's disk is full or not responding")
 	errNotReleased = errors.New("no other node has taken over in time")
 )
@@ -31,8 +36,11 @@ func (c Config) AwaitRelease(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, releaseTimeout+4*slack)
 	defer cancel()
-	for {
-		outlook := c.outlook(ctx)
+	for lastResponse := time.Now(); ; {
+		outlook, responses := c.outlook(ctx)
+		if responses > 0 {
+			lastResponse = time.Now()
+		}
 		switch {
 		case outlook == voters.Dispensable:
 			return nil
@@ -40,6 +48,8 @@ func (c Config) AwaitRelease(ctx context.Context) error {
 			return errOwnDisk
 		case outlook == voters.Indispensable:
 			return errNoSuccessor
+		case time.Since(lastResponse) > silenceTimeout+slack:
+			return errCutOff
 		case pause.For(ctx, pollInterval) != nil:
 			return errNotReleased
 		}
@@ -52,10 +62,10 @@ func (c Config) raftPeers() []members.Status {
 }
 
 // outlook asks the peers for their positions, so that of two nodes that stop together, at least one
-// sees the other's departure.
-func (c Config) outlook(ctx context.Context) voters.Outlook {
+// sees the other's departure. It also returns the number of peers that responded.
+func (c Config) outlook(ctx context.Context) (outlook voters.Outlook, responses int) {
 	if !slices.ContainsFunc(c.Status(), func(m members.Status) bool { return m.Name == c.Name && (m.Voter || m.Standby) }) {
-		return voters.Dispensable
+		return voters.Dispensable, 0
 	}
 	peers := c.raftPeers()
 	var names []string
@@ -63,6 +73,10 @@ func (c Config) outlook(ctx context.Context) voters.Outlook {
 		names = append(names, m.Name)
 	}
 	positions := c.Ask(ctx, names, positionTimeout)
+	return c.outlookGiven(peers, positions), len(positions)
+}
+
+func (c Config) outlookGiven(peers []members.Status, positions map[string]position.Position) voters.Outlook {
 	// This node may be promoting a standby that has begun to stop since. An earlier promotion shows in
 	// the voters, which are read below, and a later one sees the stop.
 	if c.Offers.Load() {

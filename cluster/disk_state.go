@@ -24,6 +24,13 @@ func (c *Cluster) Resting(node string) bool {
 	return load.Room == presence.NoRoom
 }
 
+// CannotStore reports whether this node is Resting, or is full and has no leader. Only a failed write
+// to its log suspends a node, and without a leader nothing is written there.
+func (c *Cluster) CannotStore() bool {
+	load, _ := c.table.Load(c.id.Name)
+	return c.Resting(c.id.Name) || !load.Stores() && c.Leader() == ""
+}
+
 // canStore reports whether a peer is up, and its disk takes documents.
 func (c *Cluster) canStore(node string) bool {
 	load, _ := c.table.Load(node)

@@ -20,7 +20,8 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 	counts := c.table.Counts()
 	_, alone := c.Alone()
 	reaches, _ := c.island.ReachesLeader()
-	r.Island = !reaches && (alone || r.Leader == "") && !c.Resting(c.id.Name)
+	suspended := c.Resting(c.id.Name) || !alone && c.CannotStore()
+	r.Island = !reaches && (alone || r.Leader == "") && !suspended
 	if free, size, err := c.raft.Space(); err == nil {
 		r.DiskFree, r.DiskSize = free, size
 	}
@@ -72,7 +73,7 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 		r.Warnings = append(r.Warnings, r.CutOff(c.opt.Dir, c.hindrance)...)
 	}
 	for _, m := range r.Members {
-		r.CheckMachine(m.Name, positions[m.Name].Health, c.Resting(m.Name), m.Answered)
+		r.CheckMachine(m.Name, positions[m.Name].Health, c.Resting(m.Name) || m.Name == c.id.Name && suspended, m.Answered)
 	}
 	around, noUDP := c.port.mux.Detours(), c.gossip.Load().Detours()
 	maps.DeleteFunc(around, func(node, _ string) bool { return !slices.Contains(c.table.Others(), node) })

@@ -69,6 +69,10 @@ func TestAlarmWithoutSpaceToStoreIt(t *testing.T) {
 			if later := awaitAlarm(t, admin, source, true); later != first {
 				t.Errorf("the alarm %+v became %+v", first, later)
 			}
+			status := strings.Join(must(w.nodes[source.Node].cluster.Report(t.Context()))(t).Warnings, "\n")
+			if !strings.Contains(status, "the disk of node "+source.Node+" is full") || strings.Contains(status, "goes on alone") {
+				t.Errorf("the status of %s says:\n%s", source.Node, status)
+			}
 		}
 		release()
 		for source, admin := range admins {

@@ -21,7 +21,7 @@ type unstoredAlarms struct {
 // noteUnstored brings the node's unstored alarms up to date.
 func (m *Monitor) noteUnstored(context.Context) error {
 	var current []fax.Alarm
-	if now := time.Now(); m.cannotStore() {
+	if now := time.Now(); m.Cluster.CannotStore() {
 		for _, f := range m.Faults() {
 			if f.Kind == fax.AlarmDisk {
 				ref := fax.AlarmRef{ID: ids.New(now), AlarmSource: fax.AlarmSource{
@@ -35,14 +35,6 @@ func (m *Monitor) noteUnstored(context.Context) error {
 	}
 	m.unstored.set(current)
 	return nil
-}
-
-// cannotStore reports whether an alarm about this node's disk may never reach its ledger. A node
-// is suspended only by a failed write to its log, and without a leader nothing is written there.
-func (m *Monitor) cannotStore() bool {
-	c := m.Cluster
-	load, _ := c.Presence().Load(c.Name())
-	return c.Resting(c.Name()) || !load.Stores() && c.Leader() == ""
 }
 
 // set replaces the alarms. One that was active before keeps its ID and start.

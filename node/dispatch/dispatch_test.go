@@ -696,6 +696,28 @@ func TestLeaseRunsOutBeforeDialling(t *testing.T) {
 	})
 }
 
+// A job that was assigned in time is not dialled if its node gets to it after the deadline.
+func TestDeadlinePassesBeforeDialling(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.late = 3 * time.Second
+		s := c.serve("south", true, t.TempDir(), func(ctx context.Context, line, job string, out modem.Outgoing) modem.Report {
+			t.Error("dialled after the deadline")
+			return sends(ctx, line, job, out)
+		})
+		defer s.close()
+		o := submit("a", "1", 1).(ledger.Submit)
+		o.Job.Effort = &fax.Effort{Before: fax.At(time.Now().Add(time.Second))}
+		if r, err := c.apply(o); err != nil || r.Err != nil {
+			t.Fatal(err, r.Err)
+		}
+		time.Sleep(time.Minute)
+		if j := c.job("a"); j.State != fax.Undone || !strings.Contains(j.Reason, "had to arrive before") {
+			t.Errorf("the job is %s: %q", j.State, j.Reason)
+		}
+	})
+}
+
 // Stopping a node requeues its job at once.
 func TestClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -94,7 +94,11 @@ func (d *Dispatch) sendFax(g *callFax) (modem.Report, error) {
 	for {
 		var late <-chan time.Time
 		if before := g.job.Effort.Deadline(); before != 0 {
-			timer := time.NewTimer(time.Until(before.Time()))
+			left := time.Until(before.Time())
+			if left <= 0 { // as after a restart with an assigned job; the timer does not stop a call that this fax starts
+				return modem.Report{Status: status.Aborted, Err: errLate}, errLate
+			}
+			timer := time.NewTimer(left)
 			defer timer.Stop()
 			late = timer.C
 		}

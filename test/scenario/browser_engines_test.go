@@ -152,7 +152,7 @@ func (u seat) workForADay() {
 	u.write("#forward-to", "nurse\r") // a click might only close the browser's suggestions
 	u.expect("document.activeElement.id", "forward-say")
 	u.keys("Allergic to penicillin")
-	u.press("#forward .main", "")
+	u.press("#forward .main", "Ask nurse") // the button moves when the server has resolved the name
 	u.expect(`document.body.innerText.includes("With nurse")`, "true")
 
 	u.open(w.url + "/me")

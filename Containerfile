@@ -1,6 +1,6 @@
 # A faxmesh node that runs without root; see docs/setup/containers.md.
 ARG BASE=docker.io/library/debian:bookworm-slim
-ARG GO=docker.io/library/golang:1.26-bookworm
+ARG GO=docker.io/library/golang:1.27-bookworm
 
 FROM ${BASE} AS system
 # Further Debian packages, such as converters for office documents.

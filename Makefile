@@ -44,7 +44,7 @@ lint:            ## vet, staticcheck, gofmt
 	$(GO) tool -modfile=tools.mod staticcheck $(packages)
 
 vulncheck:       ## look up known vulnerabilities that the programs can reach; needs the network
-	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 ./cmd/...
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./cmd/...
 
 build:           ## build static binaries for all supported platforms
 	./.ci/build

@@ -34,17 +34,20 @@ func newParseErrorLog(log *slog.Logger) *slog.Logger {
 	return slog.New(&parseErrorLog{log: log, limit: rate.Sometimes{Interval: time.Minute}})
 }
 
-func (h *parseErrorLog) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelError }
-func (h *parseErrorLog) WithAttrs([]slog.Attr) slog.Handler           { return h }
-func (h *parseErrorLog) WithGroup(string) slog.Handler                { return h }
+func (h *parseErrorLog) Enabled(context.Context, slog.Level) bool { return true }
+func (h *parseErrorLog) WithAttrs([]slog.Attr) slog.Handler       { return h }
+func (h *parseErrorLog) WithGroup(string) slog.Handler            { return h }
 
 func (h *parseErrorLog) Handle(_ context.Context, r slog.Record) error {
+	if r.Message != "failed to parse" { // at the debug level
+		return nil
+	}
 	attrs := map[string]string{}
 	for a := range r.Attrs {
 		attrs[a.Key] = a.Value.String()
 	}
 	first, _, _ := strings.Cut(attrs["data"], "\n")
-	if first = printable(first); first == "" { // another record, or a keep-alive of zero bytes
+	if first = printable(first); first == "" { // a keep-alive of zero bytes
 		return nil
 	}
 	problem := attrs["error"]

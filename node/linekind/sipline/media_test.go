@@ -33,10 +33,10 @@ func TestMediaChooser(t *testing.T) {
 	}
 	// A story is the setting, followed by calls and pauses. Its value lists the numbers that then use G.711.
 	for story, want := range map[string]string{
-		"auto a:t38 b:aborted c:noisy":              "",
-		"auto a:silent a:audio":                     "a",
-		"auto a:silent 59m a:audio 59m a:audio 1m":  "",
-		"auto a:silent a:noisy b:silent b:no-codec": "",
+		"auto a:t38 b:aborted c:noisy":                 "",
+		"auto a:silent a:audio":                        "a",
+		"auto a:silent 59m a:audio 59m a:audio 1m":     "",
+		"auto a:silent a:noisy b:silent b:no-codec":    "",
 		"auto a:left":                                  "a",
 		"auto :silent :audio a:left":                   "a",
 		"auto a:dropped b:dropped a:audio b:audio":     "ab",

@@ -11,7 +11,7 @@ import (
 
 // bundled is the default PDFium module embedded in go-pdfium.
 //
-//go:linkname bundled github.com/klippa-app/go-pdfium/webassembly.pdfiumWasm
+//go:linkname bundled github.com/klippa-app/go-pdfium/internal/pdfium_wasm.Module
 var bundled []byte
 
 //go:generate wat2wasm glyph.wat -o glyph.wasm
@@ -28,7 +28,7 @@ var line []byte
 // for.
 func patchedModule() ([]byte, error) {
 	return graft.Insert(bundled,
-		graft.Scion{Function: 1146, Sum: "6fcda2f0a1702ea950799e966ade9e058bfcc5451435df98eb1aa77946c8a8e3", Module: glyph},
-		graft.Scion{Function: 3496, Sum: "44050fca70c0dbba8f30a15f77776b020bb04de119314e2d4944bd6e290ea9c8", Module: line},
+		graft.Scion{Function: 1166, Sum: "7c91a4c10c8a243444ebc1c7753d32ab1ccc6c2487e8ec61457b0669f7323527", Module: glyph},
+		graft.Scion{Function: 3578, Sum: "350925ed65dce40a4419d681be2a3d884999ab6ad2e7261e4caea13aa6821cb6", Module: line},
 	)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
+	"github.com/klippa-app/go-pdfium/webassembly/imports"
 	"github.com/tetratelabs/wazero/api"
 )
 
@@ -18,22 +19,24 @@ type handle = uint64
 // of one character, and keeps a new UUID for each object that it returns. The methods panic if PDFium traps;
 // see recovered.
 type native struct {
-	instance exports
-	heap     api.Memory
-	out      handle // outSize bytes for output parameters
-	stack    [10]uint64
-}
-
-type exports interface {
-	Fn(name string) api.Function
+	instance  any
+	lookup    func(name string) api.Function
+	functions map[string]api.Function // each lookup allocates 12 kB
+	heap      api.Memory
+	out       handle // outSize bytes for output parameters
+	stack     [10]uint64
 }
 
 const outSize = 4 * 8
 
 // attach directs the calls to an instance of go-pdfium.
 func (n *native) attach(instance any) {
-	n.instance = instance.(exports)
-	n.heap = n.field("Module").Interface().(api.Module).Memory()
+	n.instance = instance
+	module := imports.NewModule(nil) // for its type, which is internal to go-pdfium
+	reflect.ValueOf(&module).Elem().Set(n.field("Module"))
+	n.lookup = func(name string) api.Function { return module.ExportedFunction(name).(api.Function) }
+	n.functions = map[string]api.Function{}
+	n.heap = module.Memory().(api.Memory)
 	n.out = n.allocate(outSize)
 }
 
@@ -44,8 +47,13 @@ func (n *native) field(name string) reflect.Value {
 
 // call returns the 32-bit result of a function of PDFium.
 func (n *native) call(name string, args ...uint64) uint64 {
+	function := n.functions[name]
+	if function == nil {
+		function = n.lookup(name)
+		n.functions[name] = function
+	}
 	copy(n.stack[:], args)
-	if err := n.instance.Fn(name).CallWithStack(context.Background(), n.stack[:]); err != nil {
+	if err := function.CallWithStack(context.Background(), n.stack[:]); err != nil {
 		panic(err)
 	}
 	return uint64(uint32(n.stack[0]))

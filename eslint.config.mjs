@@ -9,4 +9,5 @@ export default [
   { ignores: ["**/*-worker.js"], languageOptions: { globals: globals.browser } },
   { files: ["**/*-worker.js"], languageOptions: { globals: { ...globals.worker, ...globals.sharedWorker } } },
   { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
+  { files: ["node/web/static/dialogs.js"], rules: { "preserve-caught-error": "off" } }, // its errors are messages for the user
 ];

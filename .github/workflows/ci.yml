@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: go test ./...
       - if: env.FULL == 'true'
@@ -34,7 +34,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 240
     container:
-      image: node:20-bookworm # Debian, with git and npm
+      image: node:26-bookworm # Debian, with git and npm
       options: --privileged --init --shm-size 4g # the tests create namespaces and mount file systems
     steps:
       - uses: actions/checkout@v5
@@ -42,7 +42,7 @@ jobs:
           fetch-depth: 0 # for the previous release
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ env.FULL == 'true' && 'full' || '' }}
@@ -60,7 +60,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache: false
       - name: Check that the tag names this version

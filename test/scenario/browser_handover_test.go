@@ -187,6 +187,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	clerk.press(".hand-over", "#forward-to")
 	clerk.write("#forward-say", "With the report\r")
 	doctor.awaitText("With the report")
+	w.awaitScript(doctor, toDo, "/todo 1 0") // the form arrives just after the question
 	click(doctor, "#row-"+forms[2].ID+" a")
 	doctor.awaitText("Sending returns this fax")
 	w.awaitScript(doctor, "document.readyState", "complete")

@@ -133,7 +133,7 @@ func removeCopies(path string) error {
 	dir, name := filepath.Split(path)
 	found, err := os.ReadDir(filepath.Clean(dir))
 	for _, f := range found {
-		if strings.HasPrefix(f.Name(), name+copyInfix) || f.Name() == name+restoreSuffix {
+		if strings.HasPrefix(f.Name(), name+copyInfix) || strings.HasPrefix(f.Name(), name+restoreInfix) {
 			err = errors.Join(err, os.Remove(filepath.Join(dir, f.Name())))
 		}
 	}

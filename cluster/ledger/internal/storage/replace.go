@@ -7,27 +7,28 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
 )
 
-// restoreSuffix ends the name of the file that receives a snapshot.
-const restoreSuffix = ".restore"
+// restoreInfix is in the name of each file that receives a snapshot.
+const restoreInfix = ".restore"
 
 // Replace makes the file that receive writes the database's, once it is complete, verified and
 // synced, and if accept returns true for its position. No batch runs from the call of accept
-// until the end. Replace waits for active readers.
+// until the end. Replace waits for active readers. Concurrent calls receive into separate files.
 func (d *DB) Replace(receive func(io.Writer) error, accept func(Position) bool) (replaced bool, err error) {
-	temp := d.path + restoreSuffix
-	defer os.Remove(temp)
-	f, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err == nil {
-		if err = receive(f); err == nil {
-			err = f.Sync()
-		}
-		err = errors.Join(err, f.Close())
-	}
+	f, err := os.CreateTemp(filepath.Dir(d.path), filepath.Base(d.path)+restoreInfix+"-*")
 	if err != nil {
+		return false, fmt.Errorf("receive snapshot: %w", err)
+	}
+	temp := f.Name()
+	defer os.Remove(temp)
+	if err = receive(f); err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err != nil {
 		return false, fmt.Errorf("receive snapshot: %w", err)
 	}
 	p, err := d.verifyFile(temp)

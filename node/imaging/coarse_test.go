@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"slices"
 	"strings"
 	"testing"
 
@@ -141,6 +142,36 @@ func TestCoarseImageKeepsCommas(t *testing.T) {
 		}
 		if tails < count/2 {
 			t.Errorf("%d dpi: only %d of %d commas have a tail of two pixels", dpi, tails, count)
+		}
+	}
+}
+
+// TestSmallImageKeepsCountersOpen enlarges bold digits of a few pixels, each on another fraction of a pixel.
+// A digit that is filled in has more ink than its copies.
+func TestSmallImageKeepsCountersOpen(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	const columns, rows = 6, 5
+	content := ""
+	for i := range columns * rows {
+		content += fmt.Sprintf("BT /B 12 Tf %f %f Td (P 400 609) Tj ET ", 20+float64(i%columns)*100+float64(i)*0.29, 158-float64(i/columns)*36-float64(i%4)*0.4)
+	}
+	const font = "/Font<</B<</Type/Font/Subtype/Type1/BaseFont/Helvetica-Bold>>>>"
+	const page = "<</Type/Page/Parent 2 0 R/MediaBox[0 0 600 180]/Contents %d 0 R/Resources<<" + font + ">>>>"
+	var w pdftest.Writer
+	fine := greyPage(t, w.Document(w.Add(fmt.Sprintf(page, w.Stream("", content)))), pdfOptions(t))
+	sensor := &draw.Kernel{Support: 0.5, At: func(float64) float64 { return 1 }} // averages the area of each pixel
+	for _, dpi := range []int{42, 45, 50, 55} {
+		_, pages := faxOf(t, encodePNG(t, resized(sensor, fine, 600*dpi/72, 180*dpi/72)), Options{Turn: Upright})
+		b, ink := pages[0], make([]int, columns*rows)
+		for i := range b.Width * b.Height {
+			if x, y := i%b.Width, i/b.Width; blackAt(b, x, y) {
+				ink[y*rows/b.Height*columns+x*columns/b.Width]++
+			}
+		}
+		slices.Sort(ink)
+		if median, most := ink[len(ink)/2], ink[len(ink)-1]; 100*most > 115*median {
+			t.Errorf("%d dpi: a number has %d black pixels, and most have %d", dpi, most, median)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func TestRedTextIsUnderlined(t *testing.T) {
 func TestFaxPageOfFadedAttachment(t *testing.T) {
 	slip := pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: "1 0 0 rg 40 680 500 60 re f 0 g BT /F1 24 Tf 50 700 Td (Earnings are overdue) Tj ET"})
 	info, _ := faxOf(t, multipartMail([2]string{"Content-Type: text/plain", "Hello"}, [2]string{"Content-Type: application/pdf", string(slip)}), pdfOptions(t))
-	checkNotes(t, "attachment", info.Losses, `on page 2 ("Earnings`)
+	checkNotes(t, "attachment", info.Losses, "the dark text of 1 passage on page 2 is")
 }
 
 func TestWordingDecidesNothing(t *testing.T) {

@@ -34,6 +34,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Unchecked:   {lostContent, "part", "%s of the document cannot be checked for missing or deleted content; save the document as PDF"},
 	inventory.CutText:     {lostContent, "passage", "the fax lacks or cuts off %s; check the preview, or print the document to a PDF file"},
 	inventory.FadedText:   {lostContent, "passage", "in black and white, %s cannot be told from the background; give the text more contrast"},
+	inventory.DarkText:    {lostContent, "passage", "the dark text of %s is sent as solid black, like a redaction; if it must be legible, give it a lighter background"},
 	inventory.Formula:     {lostContent, "cell", "the value of %s cannot be shown on the server; open the workbook and save it as PDF"},
 	inventory.Damaged:     {lostContent, "part", "the document is damaged, and %s may be missing or wrong; get a new copy, or check the preview"},
 	inventory.Uncounted:   {lostContent, "page", "the document is damaged, and the fax lacks at least %s; get a new copy"},

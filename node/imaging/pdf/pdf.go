@@ -149,7 +149,7 @@ func (d *Document) PageWords(ctx context.Context, i int) (words []inventory.Word
 		b, err := p.roundTrip(d, List, Listed, nil, Numbers(i))
 		for line := range bytes.Lines(b) {
 			w := inventory.Word{Page: i + 1}
-			if _, err := fmt.Sscan(string(line), &w.Ink, &w.Box.Min.X, &w.Box.Min.Y, &w.Box.Max.X, &w.Box.Max.Y, &w.Text); err != nil {
+			if _, err := fmt.Sscan(string(line), &w.Ink, &w.Covered, &w.Box.Min.X, &w.Box.Min.Y, &w.Box.Max.X, &w.Box.Max.Y, &w.Text); err != nil {
 				return p.protocolError("malformed word: %v", err)
 			}
 			words = append(words, w)

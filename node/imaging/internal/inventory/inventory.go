@@ -39,6 +39,7 @@ const (
 	HeaderImage      // an image in a worksheet's page header or footer
 	CutList          // a list that continues below the print area of its sheet
 	CodedFont        // a font with its own character codes, which a substitute draws as other letters
+	DarkText         // words on a nearly black fill, which may be a redaction
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

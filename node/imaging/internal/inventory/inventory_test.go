@@ -171,7 +171,12 @@ func TestWordBody(t *testing.T) {
 func wordsOf(pages string) (words []Word) {
 	for i, page := range strings.Split(pages, "/") {
 		for k, w := range strings.Fields(page) {
-			words = append(words, Word{strings.TrimLeft(w, "-_*."), i + 1, Ink(strings.IndexByte("-_*.", w[0]) + 1), image.Rect(0, 0, 40, 10).Add(image.Pt(50*k, 50*i))})
+			words = append(words, Word{
+				Text: strings.TrimLeft(w, "-_*."),
+				Page: i + 1,
+				Ink:  Ink(strings.IndexByte("-_*.", w[0]) + 1),
+				Box:  image.Rect(0, 0, 40, 10).Add(image.Pt(50*k, 50*i)),
+			})
 		}
 	}
 	return words
@@ -199,9 +204,9 @@ func TestCheck(t *testing.T) {
 		{"cell like a row number", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "12 -12 / 12", cut(1, "12")},
 		{"not all cells known", Text{}, "-June / June", cut(1, "June")},
 		{"overlapping row numbers", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "6 -7 A -12", cut(1, "12")},
-		{"background lost", Text{}, "Total _12", cut(1, "12")},
+		{"background lost", Text{}, "Total _12", cut(1, "")},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
-		{"mostly white", Text{OwnColours: true}, "Total _12 _13", []Item{{FadedText, 1, "12 13"}}},
+		{"mostly white", Text{OwnColours: true}, "Total _12 _13", []Item{{FadedText, 1, ""}}},
 		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},
 		{"errors", Text{Calculated: true, Errors: map[string]bool{"#REF!": true}}, "# of #REF! ### Err:502", []Item{{Formula, 1, "###"}, {Formula, 1, "Err:502"}}},
 	} {
@@ -214,7 +219,7 @@ func TestCheck(t *testing.T) {
 func TestWordDividedByPageBreak(t *testing.T) {
 	for word, want := range map[string]int{"Fridays": 0, "1250": 2} {
 		text := Text{Passages: []string{word}, AllCells: true, Split: true}
-		if got := text.Check([]Word{{word, 1, Cut, image.Rect(800, 90, 840, 99)}, {word, 2, Cut, image.Rect(10, 90, 50, 99)}}); len(got) != want {
+		if got := text.Check([]Word{{word, 1, Cut, image.Rect(800, 90, 840, 99), false}, {word, 2, Cut, image.Rect(10, 90, 50, 99), false}}); len(got) != want {
 			t.Errorf("%s: got %v, want %d items", word, got, want)
 		}
 	}
@@ -222,7 +227,7 @@ func TestWordDividedByPageBreak(t *testing.T) {
 
 func TestUncovered(t *testing.T) {
 	got := Uncovered(wordsOf("_Preview Dear Ida / internal price"), "Dear Ida,")
-	if want := []Item{{HiddenText, 2, "internal price"}}; !slices.Equal(got, want) {
+	if want := []Item{{HiddenText, 2, ""}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -14,7 +14,12 @@ type Word struct {
 	Page int // from 1
 	Ink  Ink
 	Box  image.Rectangle // in points from the bottom left corner
+	// Covered is set for a Cut or Faint word if something is drawn over a letter.
+	Covered bool
 }
+
+// isHidden reports whether the page hides w, perhaps on purpose.
+func (w Word) isHidden() bool { return w.Covered || w.Ink == Dark || w.Ink == White }
 
 // Run is a Word in the form that release 0.4 exported.
 type Run struct {
@@ -122,22 +127,29 @@ func (t *Text) Check(words []Word) []Item {
 	return append(list.Items, Faded(words, Faint, Dark)...)
 }
 
-// addPhrases adds an item for each run of selected words on a page.
+// addPhrases adds an item for each run of selected words on a page. It quotes only the words that the page shows,
+// because warnings reach mails and logs.
 func (l *List) addPhrases(kind Kind, words []Word, selected func(Word) bool) {
-	for i := 0; i < len(words); i++ {
-		if w := words[i]; selected(w) {
-			phrase := []string{w.Text}
-			for ; i+1 < len(words) && words[i+1].Page == w.Page && selected(words[i+1]); i++ {
-				phrase = append(phrase, words[i+1].Text)
-			}
-			l.addOn(w.Page, kind, strings.Join(phrase, " "))
+	for i := 0; i < len(words); {
+		if !selected(words[i]) {
+			i++
+			continue
 		}
+		var phrase []string
+		page := words[i].Page
+		for ; i < len(words) && words[i].Page == page && selected(words[i]); i++ {
+			if !words[i].isHidden() && kind != HiddenText {
+				phrase = append(phrase, words[i].Text)
+			}
+		}
+		l.addOn(page, kind, strings.Join(phrase, " "))
 	}
 }
 
 // Faded lists the phrases among words that have one of the given inks.
 func Faded(words []Word, inks ...Ink) []Item {
 	var list List
-	list.addPhrases(FadedText, words, func(w Word) bool { return slices.Contains(inks, w.Ink) })
+	list.addPhrases(FadedText, words, func(w Word) bool { return slices.Contains(inks, w.Ink) && w.Ink != Dark })
+	list.addPhrases(DarkText, words, func(w Word) bool { return slices.Contains(inks, w.Ink) && w.Ink == Dark })
 	return list.Items
 }

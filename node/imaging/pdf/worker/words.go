@@ -45,6 +45,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 	var word []byte
 	legible := 0 // letters of the word
 	grid, place := make(letterGrid, count), e.placement(p)
+	isCovered := e.coverCheck(text, place)
 	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
 	for k := 0; k <= count; k++ {
 		r := ' '
@@ -74,7 +75,9 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		}
 		if len(word) > 0 {
 			b := text.lineBox(k - utf8.RuneCount(word)).Union(text.lineBox(k - 1))
-			if more := fmt.Appendf(lines, "%d %d %d %d %d %s\n", ink, b.Min.X, b.Min.Y, b.Max.X, b.Max.Y, word); len(more) <= pdf.MaxFrame {
+			covered := (ink == inventory.Cut || ink == inventory.Faint) && isCovered(first, last)
+			more := fmt.Appendf(lines, "%d %t %d %d %d %d %s\n", ink, covered, b.Min.X, b.Min.Y, b.Max.X, b.Max.Y, word)
+			if len(more) <= pdf.MaxFrame {
 				lines = more
 			}
 		}

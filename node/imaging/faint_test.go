@@ -1,8 +1,12 @@
 package imaging
 
 import (
+	"bytes"
 	"fmt"
 	"image"
+	"io"
+	"math"
+	"slices"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
@@ -44,4 +48,27 @@ func TestFaintImageAsksOnlyIfRedrawingFails(t *testing.T) {
 			checkNotes(t, fmt.Sprint(kind, c.light), info.Losses, c.loss)
 		}
 	}
+}
+
+func TestEachDocumentHasItsMode(t *testing.T) {
+	ground.Bulk(t)
+	waves := image.NewGray(image.Rect(0, 0, 800, 600))
+	for i := range waves.Pix {
+		waves.Pix[i] = uint8(128 + 90*math.Sin(float64(i%800)/40)*math.Cos(float64(i/800)/30))
+	}
+	photo := encodeJPEG(t, waves)
+	var sources []Source
+	for _, file := range [][]byte{[]byte("one\ftwo"), photo, photo} {
+		sources = append(sources, Source{Content: bytes.NewReader(file), Size: int64(len(file))})
+	}
+	opt, err := Wishes(Words{ImageEach: ",darker"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, err := Join(t.Context(), sources, io.Discard, opt)
+	want := []DocumentInfo{{Pages: 2}, {Pages: 1, Scanned: true}, {Pages: 1, Scanned: true, Halftone: 1}}
+	if err != nil || !slices.Equal(info.Documents, want) || len(info.Notes) != 1 || info.Losses != nil {
+		t.Errorf("got %+v, %v", info, err)
+	}
+	checkNotes(t, "halftone", info.Notes, "file 3: the image on page 4 is sent in shades of grey")
 }

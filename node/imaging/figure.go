@@ -224,6 +224,8 @@ func (t *typesetter) drawBand(band []placed) error {
 			ObscuredWord: t.changes.ObscuredWord || changes.ObscuredWord,
 			Redrawn:      t.changes.Redrawn || changes.Redrawn,
 			Illegible:    t.changes.Illegible || changes.Illegible,
+			Scanned:      t.changes.Scanned || changes.Scanned,
+			Halftone:     t.changes.Halftone || changes.Halftone,
 		}
 	}
 	top := int(textMargin/t.height*float64(t.high) + float64(t.next)*t.lineRows())

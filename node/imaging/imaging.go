@@ -52,6 +52,7 @@ type Options struct {
 	Margin     int // mm
 	Turn       Turn
 	Kind       threshold.Kind
+	Kinds      map[int]threshold.Kind // replaces Kind for the sources with these indexes
 	Pages      Ranges
 	Charset    string // encoding of plain text without a BOM, one of codepage.Names; "" detects it
 	// Sheets selects the sheets of workbooks: source.AllSheets (the default), source.ActiveSheet, or entries
@@ -86,6 +87,15 @@ type Info struct {
 	// entry for Options.Sheets for each sheet of each workbook, and ActiveSheets one for each workbook.
 	SheetNote            string
 	Sheets, ActiveSheets []string
+	// Documents has an element for each source.
+	Documents []DocumentInfo
+}
+
+// DocumentInfo describes the fax pages of one source.
+type DocumentInfo struct {
+	Pages    int
+	Scanned  bool // a page is an image or a scan
+	Halftone int  // the first such page that threshold.Auto took for a photograph, from 1; or 0
 }
 
 // Source is a document to be converted.
@@ -114,7 +124,11 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 	for i, s := range sources {
 		sheets.file = i + 1
 		doc := &document{ctx: ctx, src: s.Content, size: s.Size, password: s.Password, sheets: sheets}
-		kind, err := doc.convertFile(pages, &opt)
+		own, before := opt, pages.n
+		if mode, ok := opt.Kinds[i]; ok {
+			own.Kind = mode
+		}
+		kind, err := doc.convertFile(pages, &own)
 		if doc.err != nil {
 			err = doc.err // a read error overrides the decoder's error
 		}
@@ -127,6 +141,7 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 		if i == 0 {
 			info.Kind = kind
 		}
+		info.Documents = append(info.Documents, pages.describeSince(before))
 		doc.notes = append(doc.notes, pages.lossNotes()...)
 		doc.notes = append(doc.notes, pages.changeNotes()...)
 		for k := 0; len(sources) > 1 && k < len(doc.notes); k++ { // by number: results are cached regardless of names
@@ -171,7 +186,7 @@ func (o *Options) validate() error {
 		return fmt.Errorf("imaging: unknown rotation %.20q", o.Turn)
 	case o.Margin < 0 || o.Margin > MaxMargin:
 		return fmt.Errorf("imaging: margin of %d mm is outside the range 0 to %d", o.Margin, MaxMargin)
-	case o.Kind < threshold.Auto || o.Kind > threshold.Plain:
+	case o.Kind < threshold.Auto || o.Kind > threshold.Darker:
 		return fmt.Errorf("imaging: unknown image mode %d", o.Kind)
 	}
 	if o.Charset != "" && !slices.Contains(codepage.Names(), o.Charset) {

@@ -259,7 +259,7 @@ func FuzzParseRanges(f *testing.F) {
 
 // TestOptionsRefused checks that unknown option values are errors.
 func TestOptionsRefused(t *testing.T) {
-	for _, o := range []Options{{Resolution: t4.Inch300}, {Paper: "a7"}, {Fit: "stretch"}, {Turn: "45"}, {Margin: -1}, {Margin: MaxMargin + 1}, {Kind: threshold.Plain + 1}} {
+	for _, o := range []Options{{Resolution: t4.Inch300}, {Paper: "a7"}, {Fit: "stretch"}, {Turn: "45"}, {Margin: -1}, {Margin: MaxMargin + 1}, {Kind: threshold.Darker + 1}} {
 		if _, err := Convert(t.Context(), bytes.NewReader([]byte("text")), 4, "doc", &bytes.Buffer{}, o); err == nil {
 			t.Errorf("%+v is taken", o)
 		}

@@ -62,16 +62,21 @@ func (info *Info) addNotes(source int, notes []note) {
 
 // lossNotes returns the warnings about content lost since the last call.
 func (p *pageWriter) lossNotes() (notes []note) {
+	const (
+		noFont = "%s %s could not be drawn and became boxes (the first is %q); " +
+			"install a font for %s on the server, or save the document with embedded fonts"
+		noFieldFont = "%s in form fields %s could not be drawn and became boxes (the first is %q); " +
+			"open the form in a PDF reader, print it to a PDF file, and send that"
+		damaged = "%s %s could not be read completely: the document is damaged; get a new copy, or check the pages with faxmesh preview"
+	)
 	if n, where, first := sumOf(p.lost, func(l pageLoss) int { return l.Letters }); n > 0 {
-		notes = append(notes, note{lostContent, fmt.Sprintf("%s %s could not be drawn and became boxes (the first is %q); install a font for %s on the server, or save the document with embedded fonts",
-			plural(n, "character"), where, first.First, scriptOf(first.First))})
+		notes = append(notes, note{lostContent, fmt.Sprintf(noFont, plural(n, "character"), where, first.First, scriptOf(first.First))})
 	}
 	if n, where, first := sumOf(p.lost, func(l pageLoss) int { return l.InFields }); n > 0 {
-		notes = append(notes, note{lostContent, fmt.Sprintf("%s in form fields %s could not be drawn and became boxes (the first is %q); open the form in a PDF reader, print it to a PDF file, and send that",
-			plural(n, "character"), where, first.FirstInFields)})
+		notes = append(notes, note{lostContent, fmt.Sprintf(noFieldFont, plural(n, "character"), where, first.FirstInFields)})
 	}
 	if n, where, _ := sumOf(p.lost, func(l pageLoss) int { return l.Pictures }); n > 0 {
-		notes = append(notes, note{lostContent, fmt.Sprintf("%s %s could not be read completely: the document is damaged; get a new copy, or check the pages with faxmesh preview", plural(n, "image"), where)})
+		notes = append(notes, note{lostContent, fmt.Sprintf(damaged, plural(n, "image"), where)})
 	}
 	p.lost = nil
 	return notes
@@ -140,9 +145,16 @@ type changedPage struct {
 // changeNotes returns warnings for the sender about pages that were inverted, cropped,
 // blackened or made illegible since the last call.
 func (p *pageWriter) changeNotes() (notes []note) {
-	const obscured = "dark text on a very dark background on %s is sent as solid black, like a redaction; if it must be legible, give it a lighter background"
-	const illegible = "the writing in an image on %s is too faint for a fax; photograph it in better light"
-	const redrawn = "faint strokes on %s were made black; to keep their greys, use --image picture"
+	const (
+		obscured = "dark text on a very dark background on %s is sent as solid black, like a redaction; " +
+			"if it must be legible, give it a lighter background"
+		illegible = "the writing in an image on %s is too faint for a fax; photograph it in better light"
+		redrawn   = "faint strokes on %s were made black; to keep their greys, choose Photo (--image picture)"
+		halftone  = "the image on %s is sent in shades of grey, like a photograph; if it is a paper, choose Darker (--image darker)"
+		cleared   = "a pale pattern or pale writing on %s is left out around the dark text that it crosses; " +
+			"if it matters, choose Darker (--image darker) or Photo (--image picture)"
+		unchanged = "; to send it unchanged, turn enhancement off (--image plain)"
+	)
 	for _, kind := range []struct {
 		severity
 		applies func(changedPage) bool
@@ -153,9 +165,10 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		{harmless, func(c changedPage) bool { return c.Redrawn && !c.Illegible }, redrawn},
 		{lostContent, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && !c.Cropped }, obscured},
 		{harmless, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && c.Cropped }, obscured}, // it may be the texture of a desk or seat
-		{harmless, func(c changedPage) bool { return c.Cleared }, "a pale pattern or pale writing on %s is left out around the dark text that it crosses; if it matters, check the preview, or send the page as a picture (--image picture)"},
-		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
-		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
+		{harmless, func(c changedPage) bool { return c.Cleared }, cleared},
+		{harmless, func(c changedPage) bool { return c.Halftone }, halftone},
+		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white" + unchanged},
+		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed" + unchanged},
 	} {
 		var pages []int
 		for _, c := range p.changed {

@@ -189,6 +189,18 @@ func (p *pageWriter) reportProgress(done, of int) {
 	}
 }
 
+// describeSince describes the current document, whose pages follow the given number of others.
+func (p *pageWriter) describeSince(before int) DocumentInfo {
+	d := DocumentInfo{Pages: p.n - before}
+	for _, c := range p.changed {
+		d.Scanned = d.Scanned || c.Scanned
+		if c.Halftone && d.Halftone == 0 {
+			d.Halftone = c.page - before
+		}
+	}
+	return d
+}
+
 func (p *pageWriter) writeSheets(sheets []sheet) error {
 	for _, s := range sheets {
 		if err := p.ctx.Err(); err != nil {

@@ -21,10 +21,12 @@ type scan struct {
 	strokes  []int // the cells with a dark stroke
 	faintest int   // the least depth of ink on white; paler strokes may show through from the back
 	deepest  int   // the depth on white of its darkest word or trace
+	darker   bool  // the sender has asked for its pale writing
 }
 
 // checkImages compares the images in b with the grey page, and redraws those that have lost most of their writing.
-func (p *page) checkImages(b *t4.Bitmap, images []Image, e *exposure) {
+// Mode Darker redraws them all.
+func (p *page) checkImages(b *t4.Bitmap, images []Image, photoMask grid, mode Kind, e *exposure) {
 	covered := newGrid(p.tone.w, p.tone.h, 0)
 	for _, img := range images {
 		box := img.Box.Intersect(p.bounds())
@@ -35,21 +37,30 @@ func (p *page) checkImages(b *t4.Bitmap, images []Image, e *exposure) {
 		}
 	}
 	broad := p.light.dilate(2, 2).erode(4, 4).halve(0) // a redaction is no stroke, even among large type
+	dithered, all := 0, 0
 	for _, cells := range covered.regions(nil) {
-		s := p.measureScan(cells, broad, *e)
-		if s.isLost(b) {
+		s := p.measureScan(cells, broad, mode, *e)
+		switch {
+		case s.darker:
+			s.redraw(b)
+			e.Illegible = e.Illegible || s.isLost(b)
+		case s.isLost(b):
 			s.redraw(b)
 			e.Redrawn = true
 			e.Illegible = e.Illegible || s.isLost(b)
+		default:
+			dithered += photoMask.count(cells)
 		}
+		all += len(cells)
 	}
+	e.Halftone = e.Scanned && 2*dithered > all
 }
 
 // measureScan finds the strokes in cells. Only those that would count as ink on paper can cause redrawing, which then
 // also keeps paler ones, down to a fifth of the depth of the strong ones. broad holds the darkest broad area near each cell.
-func (p *page) measureScan(cells []int, broad grid, e exposure) *scan {
+func (p *page) measureScan(cells []int, broad grid, mode Kind, e exposure) *scan {
 	const wordCells = 50
-	s := &scan{page: p, cells: cells, faintest: max(e.faintest(), scannedStroke)}
+	s := &scan{page: p, cells: cells, faintest: max(e.faintest(), scannedStroke), darker: mode == Darker}
 	_, _, s.paper = p.tone.deciles(cells)
 	if s.isGraphPaper() {
 		_, _, s.minor = p.grain.deciles(cells)
@@ -69,11 +80,28 @@ func (p *page) measureScan(cells []int, broad grid, e exposure) *scan {
 		}
 		n += depths[strongest]
 	}
-	if !e.Inverted {
+	switch {
+	case e.Inverted:
+	case s.darker: // black print must not raise the limit, but noise would become specks that pass for decimal points
+		s.faintest = max(scannedStroke/2, min(2*s.medianDepth(), strongest/2))
+		if s.paper > palestTint && !e.adjusted { // on a screenshot, anything fainter may have been painted over
+			s.faintest = max(s.faintest, faintStroke)
+		}
+	default:
 		s.faintest = max(scannedStroke/2, strongest/5)
 	}
 	s.strokes = slices.DeleteFunc(s.strokes, func(i int) bool { return p.depth(i) <= s.minDepth(i) })
 	return s
+}
+
+// medianDepth returns the depth on white of the image's typical cell, which is usually blank paper.
+func (s *scan) medianDepth() int {
+	depths := newGrid(s.tone.w, s.tone.h, 0)
+	for _, i := range s.cells {
+		depths.v[i] = uint8(255 * max(s.depth(i), 0) / max(int(s.tone.v[i]), 1))
+	}
+	_, median, _ := depths.deciles(s.cells)
+	return median
 }
 
 // isGraphPaper reports whether the image's texture consists mostly of level and upright lines.
@@ -177,7 +205,7 @@ func (s *scan) findLines(pixels grid) (level, upright grid, isGrid bool) {
 // redraw applies a local threshold. The background is a closing over 2 mm, and ink is whatever reaches 45 % of
 // the greatest depth within 0.5 mm. Broad or nearly black areas are neither lightened nor searched for strokes.
 // A grid that is paler than the writing is dotted, and no longer counts as strokes. Otherwise white paper only gains
-// ink, and none in or beside a block of black text, where a piece of a line could pass for a dash.
+// ink. Unless the sender has asked, it gains none in or beside a block of black text, where a piece of a line could pass for a dash.
 func (s *scan) redraw(b *t4.Bitmap) {
 	const dotPitch = 5
 	pixels, grounds := s.packed(), s.packed()
@@ -200,7 +228,7 @@ func (s *scan) redraw(b *t4.Bitmap) {
 			isStroke := depth > least && ground-v > max(s.minor, depth*45/100)
 			isGrid := hasGrid && 5*(ground-int(min(level.v[k], upright.v[k]))) > 3*(ground-v) && 255*(ground-v) < s.deepest*ground*2/3
 			switch {
-			case isWhite && nearby.v[i] < half && (s.minor == 0 || !isGrid):
+			case isWhite && !s.darker && nearby.v[i] < half && (s.minor == 0 || !isGrid):
 			case ground < int(broad.v[i]) && 2*ground >= s.paper:
 			case 2*v < s.paper:
 				setInk(b, at)

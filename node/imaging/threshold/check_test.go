@@ -116,7 +116,7 @@ func TestRedactionsAreNoStrokes(t *testing.T) {
 	p, b := measure(g, blockWidth), t4.NewBitmap(g.Width, g.Height)
 	p.tone = newGrid(p.tone.w, p.tone.h, 255) // as in a close-up, whose background ignores bars as wide as its type
 	p.texture, p.grain = newGrid(p.tone.w, p.tone.h, 0), newGrid(p.tone.w, p.tone.h, 0)
-	p.checkImages(b, []Image{{Box: g.bounds()}}, &exposure{})
+	p.checkImages(b, []Image{{Box: g.bounds()}}, newGrid(p.tone.w, p.tone.h, 0), Auto, &exposure{})
 	if writing := black(b, 20, 20, 1180, 200); writing < 0.05 {
 		t.Errorf("the faint writing is %.2f black", writing)
 	}

@@ -214,15 +214,21 @@ func (p *page) continues(cellA, cellB int) bool {
 // cells.
 func drift(grey uint8) int { return 4 + int(grey)/64 }
 
+// The contrast of writing, in percent. The lower one also fits the safety pattern of a card, so only the sender can choose it.
+const (
+	usualWriting = 30
+	paleWriting  = 10
+)
+
 // isWritten reports whether an area, given as cells (1 mm squares), has writing on it. At
-// least minPerMille thousandths of the cells must have high contrast, and low-contrast cells
+// least minPerMille thousandths of the cells must have a contrast of minContrast percent, and cells with less
 // must not dominate, as they do in a photograph.
-func (p *page) isWritten(cells []int, minPerMille int) bool {
+func (p *page) isWritten(cells []int, minPerMille, minContrast int) bool {
 	marked, strong := 0, 0
 	for _, i := range cells {
 		if depth, tone := p.depth(i), int(p.tone.v[i]); depth > max(sameTone, tone/12, min(p.noise(i)+4, tone/2)) {
 			marked++
-			if depth*10 >= tone*3 {
+			if depth*100 >= tone*minContrast {
 				strong++
 			}
 		}

@@ -101,7 +101,10 @@ const (
 // paper, or nil. It picks the lightest large area with writing on it, or else a light, even
 // area. If the image has white margins, dark areas never count as paper.
 func (p *page) findSheet(mode Kind, hasMargins bool) (sheet []int) {
-	best := 0
+	best, contrast := 0, usualWriting
+	if mode == Darker {
+		contrast = paleWriting
+	}
 	for _, patch := range p.unscreened.regions(p.continues) {
 		if len(patch)*10 < len(p.tone.v) {
 			continue
@@ -110,7 +113,7 @@ func (p *page) findSheet(mode Kind, hasMargins bool) (sheet []int) {
 		rank := 0
 		switch {
 		case median < lightPaper && len(patch)*5 < len(p.tone.v): // may be a part of a photograph
-		case mode != Picture && (!hasMargins || median >= framedPaper) && p.isWritten(patch, 2) && (median >= half || !p.outshines(high)):
+		case mode != Picture && (!hasMargins || median >= framedPaper) && p.isWritten(patch, 2, contrast) && (median >= half || !p.outshines(high)):
 			rank = 256 + median
 		case median >= lightPaper && high-low <= 32:
 			rank = median

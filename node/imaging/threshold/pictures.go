@@ -25,7 +25,7 @@ func (p *page) findPictures(e exposure) grid {
 		}
 		low, _, high := p.tone.deciles(patch)
 		even := high == low || e.onPaper && high-low <= 64
-		if len(patch) >= minPanel && even && low >= nearlyBlack && p.isWritten(patch, 20) {
+		if len(patch) >= minPanel && even && low >= nearlyBlack && p.isWritten(patch, 20, usualWriting) {
 			candidates.set(patch, 0)
 			panels.set(patch, 255)
 		} else if high-low <= 2 || high-low <= sameTone && (e.adjusted || len(patch) >= 4*minPanel) {

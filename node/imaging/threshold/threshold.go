@@ -13,6 +13,7 @@
 //   - Photographs are dithered (pictures.go, dither.go).
 //
 // Finally each image is compared with its result, and redrawn with a local threshold if most of its writing is lost (check.go).
+// No rule separates a faint form from a photograph, so the mode Darker lets the sender ask for that redrawing.
 //
 // None of these steps lightens an area that is nearly black on a light page, so redactions
 // stay opaque. All arithmetic is in integers: a page gives the same pixels on every machine.
@@ -84,6 +85,7 @@ const (
 	Text                // no dithering, and dot patterns only for stamps
 	Picture             // everything is dithered
 	Plain               // a threshold at 50 %, without any enhancement
+	Darker              // like Auto, but every image is redrawn as writing on paper
 )
 
 // Changes describes how rendering has changed a page, for the notes to the sender.
@@ -107,6 +109,10 @@ type Changes struct {
 	Redrawn bool
 	// Illegible reports that the local threshold lost that writing too.
 	Illegible bool
+	// Scanned reports an image that is large enough to be a scan or a photograph of a paper. It needs no note.
+	Scanned bool
+	// Halftone reports that mode Auto took such an image for a photograph.
+	Halftone bool
 }
 
 // half is the plain threshold: darker pixels are black.
@@ -131,6 +137,7 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 	if area = area.Intersect(g.bounds()); area.Empty() {
 		return b, Changes{}
 	}
+	scanned := isScanned(images, area)
 	if mode == Plain {
 		for y := range g.Height {
 			row, out := g.Row(y), b.Row(y)
@@ -138,10 +145,11 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 				out[x/cellWidth] = below(load(row, x), half) & within(x, g.Width)
 			}
 		}
-		return b, Changes{}
+		return b, Changes{Scanned: scanned}
 	}
 	p := measure(g, blockHeight(res))
 	e := p.expose(area, mode)
+	e.Scanned = scanned
 	if e.adjusted || mode != Picture && p.brightenDimText() {
 		p = measure(g, p.blockHeight)
 	}
@@ -150,7 +158,7 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 		return b, e.Changes
 	}
 	pictures := newGrid(p.tone.w, p.tone.h, 0)
-	if mode == Auto {
+	if mode != Text {
 		pictures = p.findPictures(e)
 	}
 	p.drawInk(b, pictures, e)
@@ -162,14 +170,14 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 		p.drawThinBars(b, pictures)
 		p.completePaleRules(b)
 	}
-	e.Cleared = p.clearBehindText(b, area, e)
+	e.Cleared = mode != Darker && p.clearBehindText(b, area, e)
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
 		e.Obscured, e.ObscuredWord = p.hasObscuredText(pictures)
 		e.Faded = !e.adjusted && p.hasFadedDetail(pictures)
 	}
-	if mode == Auto {
+	if mode != Text {
 		p.drawShading(b, pictures, e)
 		p.drawMarks(b, pictures)
 		p.dither(b, pictures, e)
@@ -179,7 +187,17 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 		p.drawWhiteRules(b, pictures)
 	}
 	if len(images) > 0 && !e.Cleared { // a pattern that was erased on purpose is no loss
-		p.checkImages(b, images, &e)
+		p.checkImages(b, images, pictures, mode, &e)
 	}
 	return b, e.Changes
+}
+
+// isScanned reports whether images cover a third of area. A scanning app leaves margins, and may cut a scan into strips.
+func isScanned(images []Image, area image.Rectangle) bool {
+	covered := 0
+	for _, img := range images {
+		size := img.Box.Intersect(area).Size()
+		covered += size.X * size.Y
+	}
+	return 3*covered >= area.Dx()*area.Dy()
 }

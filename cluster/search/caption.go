@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,8 +23,8 @@ var (
 // Caption says what kind of paper a text is, and whom it concerns.
 type Caption struct{ Heading, Person string }
 
-// Caption returns the person that Preview names, with the subject line of that page, or else with the nearest
-// heading between the letterhead and the person. It is zero unless the text has both.
+// Caption returns the person that Preview names, with the subject of the cover page or of the person's page, or else
+// with the nearest heading between the letterhead and the person. It is zero unless the text has both.
 func (t Text) Caption() Caption {
 	pages := strings.Split(string(t), "\n")
 	for _, cue := range previewCues {
@@ -33,7 +34,7 @@ func (t Text) Caption() Caption {
 			if at < 0 {
 				continue
 			}
-			c := Caption{Heading: headingAbove(lines, at), Person: valueAfter(fieldLabel, lines[at:])}
+			c := Caption{Heading: cmp.Or(coverSubject(pages[0]), headingAbove(lines, at)), Person: valueAfter(fieldLabel, lines[at:])}
 			if c.Heading == "" || c.Person == "" || isBatch(pages, cue) {
 				return Caption{}
 			}

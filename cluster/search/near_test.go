@@ -167,6 +167,10 @@ func TestPreview(t *testing.T) {
 		{"North Clinic\rI saw Ida Berg (born 12.03.1950) today \n", "Ida Berg"},
 		{"I saw Ida Berg (born 12.03.1950) \nI saw Eva Novak (born 1.2.1960) \n", ""},
 		{"Re: your urgent request \nRe: Ida Berg \n", "Re: your urgent request"},
+		{"FAX\rFrom admin\rPages 2, including this cover page\rSubject Lab results\rPlease call. \nRe: sodium \n", "Lab results"},
+		{"FAX\rSeiten 1, einschlieBlich Deckblatt\rBetreff Befund \n", "Befund"},
+		{"FAX\rPaginas 3, incluida esta\rAsunto Receta nueva \n", "Receta nueva"},
+		{"Our terms of business\rSubject to change without notice \n", "Our terms of business"},
 	}
 	for i, c := range cases {
 		check(t, x.AddTexts(map[TextKey]Text{TextKey(i + 1): Text(c[0])}))

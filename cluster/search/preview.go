@@ -26,6 +26,20 @@ var previewCues = []*regexp.Regexp{
 
 var subjectCue = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`)
 
+// coverRows matches the last two rows of the built-in cover page in each of its languages. Its labels have no colons.
+var coverRows = regexp.MustCompile(`(?:Pages|Seiten|P.ginas|枚 ?数) *\d+ ?[,.枚][^` + string(lineEnd) + `]*` + string(lineEnd) +
+	`\W*(?:Subject|Betreff|Objet|Asunto|件 ?名) +([^` + string(lineEnd) + `]+)`)
+
+// coverSubject returns the first words of the subject if page is the built-in cover page, or else "".
+func coverSubject(page string) string {
+	m := coverRows.FindStringSubmatch(page)
+	if m == nil {
+		return ""
+	}
+	words := strings.Fields(m[1])
+	return strings.Join(words[:min(len(words), previewWords)], " ")
+}
+
 // contactLine matches the line of a letterhead that has the sender's telephone or fax number.
 var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
 
@@ -43,6 +57,9 @@ func (t Text) Preview() string {
 	}
 	from := -1
 	for _, cue := range previewCues {
+		if cue == subjectCue && coverSubject(pages[0]) != "" {
+			return coverSubject(pages[0])
+		}
 		from = slices.IndexFunc(lines, cue.MatchString)
 		if from < 0 {
 			continue

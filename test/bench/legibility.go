@@ -31,7 +31,7 @@ type maker struct {
 // measureLegibility generates pages with known text in realistic conditions, converts them
 // with faxmesh, a plain threshold and other programs, and counts the words and codes that tesseract and
 // zbarimg recognize. On each page faxmesh must match the best other program, and at least
-// half of the content must be recognized. Coarse images and stamps have their own targets.
+// half of the content must be recognized. Coarse images, stamps and pale forms have their own targets.
 func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 	flags := flag.NewFlagSet("legibility", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
@@ -93,7 +93,7 @@ func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 			bars = append(bars, atMost(c.name+": bytes / those of the first page", float64(sizes[0])/float64(clean), maxSizeRatio))
 		}
 	}
-	for _, measure := range []func(*converter, string, io.Writer) ([]bar, error){measureAmounts, measureStamps} {
+	for _, measure := range []func(*converter, string, io.Writer) ([]bar, error){measureAmounts, measureStamps, measurePaleForms} {
 		more, err := measure(ours, *only, out)
 		bars = append(bars, more...)
 		if err != nil {

@@ -277,13 +277,17 @@ func photographed(r *rand.Rand, light, least float64) *image.Gray {
 	return grain(blur(p), r, 4)
 }
 
-// faint returns a photograph of the letter in weak ink. The paper's brightness falls by a quarter from light.
+// faint returns a photograph of the letter in weak ink.
 func faint(r *rand.Rand, light float64, ink uint8) *image.Gray {
-	p := written(11.5, 255, ink)
+	return grain(blur(unevenlyLit(written(11.5, 255, ink), light)), r, 2)
+}
+
+// unevenlyLit darkens white to light at the left edge, and to three quarters of that at the right.
+func unevenlyLit(p *image.Gray, light float64) *image.Gray {
 	for i, v := range p.Pix {
 		p.Pix[i] = uint8(float64(v) / 255 * light * (1 - 0.25*float64(i%pageWidth)/pageWidth))
 	}
-	return grain(blur(p), r, 2)
+	return p
 }
 
 // bilinear returns the interpolated grey level at x, y.

@@ -49,7 +49,12 @@ type DraftDocument struct {
 }
 
 // DraftFieldNames lists the form fields that a draft stores besides its recipients and documents.
-var DraftFieldNames = []string{"cover", "cover-page", "cover-language", "expect-answer", "department", "reply", "person", "company", "subject", "message", "when", "day", "hour", "only", "sheets", "sharp", "sharp-preset", "plain", "plain-preset", "low", "text-only", "urgent", "urgent-preset", "original", "marks", "basis"}
+var DraftFieldNames = []string{
+	"cover", "cover-page", "cover-language", "expect-answer", "department", "reply",
+	"person", "company", "subject", "message", "when", "day", "hour", "only", "sheets", "images",
+	"sharp", "sharp-preset", "plain", "plain-preset", "low", "text-only", "urgent", "urgent-preset",
+	"original", "marks", "basis",
+}
 
 // DraftWindow names the field that identifies the browser window which saved a draft. It is not input.
 const DraftWindow = "window"

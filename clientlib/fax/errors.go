@@ -58,6 +58,8 @@ type Error struct {
 	Also Kind `msgpack:"also,omitempty" json:",omitempty"`
 	// Sheets is set if the sender must choose sheets; see Order.AskSheets.
 	Sheets *SheetChoice `msgpack:"sh,omitempty" json:",omitempty"`
+	// Images is set if the sender must choose rendering modes; see Order.AskImages.
+	Images *ImageChoice `msgpack:"im,omitempty" json:",omitempty"`
 
 	source *errorSource // a pointer, so that Error stays comparable
 }

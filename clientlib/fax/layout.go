@@ -25,12 +25,56 @@ type Layout struct {
 	Fit        string `msgpack:"f,omitempty" json:"fit,omitempty"`        // "fit" scales oversized pages down, "fill" scales pages to fill the paper, "crop" cuts off the excess
 	Margin     int    `msgpack:"m,omitempty" json:"margin,omitempty"`     // in mm
 	Turn       string `msgpack:"t,omitempty" json:"rotate,omitempty"`     // rotation, in degrees clockwise
-	Image      string `msgpack:"i,omitempty" json:"image,omitempty"`      // rendering mode: "text" is sharp, "picture" is dithered, "plain" is not enhanced
+	Image      string `msgpack:"i,omitempty" json:"image,omitempty"`      // rendering mode: "darker" keeps pale writing, "picture" is dithered, "text" is sharp, "plain" is not enhanced
 	Pages      string `msgpack:"g,omitempty" json:"pages,omitempty"`      // page ranges, such as "1-3,7,12-"
 	Charset    string `msgpack:"s,omitempty" json:"charset,omitempty"`    // character encoding of plain text; "auto" detects it
 	// Sheets names the sheets of a workbook to send, such as "Order/Prices". "2:Order" applies only to the
 	// second document. "*" selects all, which is the default.
 	Sheets string `msgpack:"sh,omitempty" json:"sheets,omitempty" needs:"choices of sheets"`
+	// ImageEach replaces Image for single documents. It has a mode for each, separated by commas:
+	// ",darker" applies only to the second document.
+	ImageEach string `msgpack:"ie,omitempty" json:"image_each,omitempty" needs:"image modes of single documents"`
+}
+
+// ImageOf returns the rendering mode of the document with index i, or "" if none was chosen.
+func (l Layout) ImageOf(i int) string {
+	if each := strings.Split(l.ImageEach, ","); i < len(each) && each[i] != "" {
+		return each[i]
+	}
+	return l.Image
+}
+
+// WithImage returns l with a rendering mode for the document with index i.
+func (l Layout) WithImage(i int, mode string) Layout {
+	each := strings.Split(l.ImageEach+strings.Repeat(",", i), ",")
+	each[i] = mode
+	l.ImageEach = strings.TrimRight(strings.Join(each, ","), ",")
+	return l
+}
+
+// Rendering describes the fax pages of one document. The documents' pages are the last of a fax.
+type Rendering struct {
+	Pages   int    `msgpack:"p"`
+	Image   string `msgpack:"i,omitempty"` // see Layout.ImageOf
+	Scanned bool   `msgpack:"s,omitempty"` // a page is an image or a scan
+	// Halftone is the first such page that was taken for a photograph, counted from 1, or 0.
+	Halftone int `msgpack:"h,omitempty"`
+}
+
+// Undecided reports whether the document may be a paper or a photograph, and its sender has not chosen a mode.
+func (r Rendering) Undecided() bool { return r.Halftone > 0 && r.Image == "" }
+
+// ImageChoice asks for the mode of each Undecided document; see Order.AskImages.
+type ImageChoice struct {
+	Documents []Rendering `msgpack:"d"` // all those of the fax
+}
+
+// ImageChoiceOf returns the question with which err refuses a fax, or nil.
+func ImageChoiceOf(err error) *ImageChoice {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Images
+	}
+	return nil
 }
 
 // SheetChoice asks which sheets to send; see Order.AskSheets. Both fields have the form of Layout.Sheets.
@@ -47,8 +91,12 @@ func SheetChoiceOf(err error) *SheetChoice {
 	return nil
 }
 
-// ImagePlain is the value of Layout.Image that turns all enhancement off.
-const ImagePlain = "plain"
+// Values of Layout.Image.
+const (
+	ImagePlain   = "plain"   // turns all enhancement off
+	ImageDarker  = "darker"  // draws every image as writing on paper
+	ImagePicture = "picture" // draws everything as a photograph
+)
 
 // Allowed values of the Layout fields.
 var (
@@ -56,7 +104,7 @@ var (
 	papers      = []string{"", "auto", "a4", "letter", "legal", "b4", "a3", "own"}
 	fits        = []string{"", "fit", "fill", "crop"}
 	rotations   = []string{"", "auto", "none", "90", "180", "270"}
-	images      = []string{"", "auto", "text", "picture", ImagePlain}
+	images      = []string{"", "auto", "text", ImagePicture, ImagePlain, ImageDarker}
 )
 
 // charsets lists the supported character encodings of plain text.
@@ -82,7 +130,7 @@ func Fits() []string { return fits[1:] }
 func Turns() []string { return rotations[1:] }
 
 // Images returns the allowed values of Layout.Image: "text" is sharp, "picture" is
-// dithered, and "plain" is not enhanced.
+// dithered, "plain" is not enhanced, and "darker" keeps pale writing.
 func Images() []string { return images[1:] }
 
 // Charsets returns the allowed values of Layout.Charset. "auto" detects the encoding.

@@ -111,6 +111,8 @@ type Preview struct {
 
 	Cover    bool      // Pages begins with a cover page, which differs for each recipient
 	LongCall *LongCall // set by the client library; a node has a separate method for it
+
+	Documents []Rendering // set inside a node
 }
 
 // Canvas describes the pages of a new fax on which marks can be placed.

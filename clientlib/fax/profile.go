@@ -39,7 +39,7 @@ var onOff = []string{"on", "off"}
 
 var profileKeys = [...]ProfileKey{
 	{Name: "send.resolution", Help: "resolution of fax pages", Words: Resolutions()},
-	{Name: "send.image", Help: "how pages are converted to black and white: text (sharp), picture (dithered) or plain (not enhanced)", Words: Images()},
+	{Name: "send.image", Help: "how pages are converted to black and white: text (sharp), picture (dithered), plain (not enhanced) or darker (for pale writing)", Words: Images()},
 	{Name: "send.page-size", Help: "paper size of fax pages", Words: Papers()},
 	{Name: "send.fit", Help: "how pages are fitted to the paper size", Words: Fits()},
 	{Name: "send.margin", Help: "margin around pages, in mm", Number: true, High: MaxMargin},
@@ -70,6 +70,7 @@ var profileKeys = [...]ProfileKey{
 	{Name: "notify.failed", Help: "notify when a fax fails", Words: onOff},
 	{Name: "notify.page", Help: "notify for each page sent", Words: onOff},
 	{Name: "notify.each", Help: "when a fax has several recipients, notify after each one, not only after the last", Words: onOff},
+	{Name: "notify.first-page", Help: "show the first page in the mail about a sent fax", Words: onOff},
 }
 
 // ProfileKeys returns the profile settings known to this release.

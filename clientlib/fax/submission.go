@@ -93,6 +93,9 @@ type Order struct {
 	// AskSheets is set by a client whose user can choose sheets. If a workbook has several and Layout.Sheets is
 	// empty, the node responds with Unredacted and Error.Sheets. An older node sends them all.
 	AskSheets bool `msgpack:"ash,omitempty"`
+	// AskImages is set by a client that can show its user a page in two modes. If a document is Undecided, the
+	// node responds with Unredacted and Error.Images. An older node sends it as a photograph.
+	AskImages bool `msgpack:"aim,omitempty"`
 	// AllowIncomplete and AllowUnredacted are the sender's consent after the errors of those names.
 	AllowIncomplete bool `msgpack:"ai,omitempty"`
 	AllowUnredacted bool `msgpack:"au,omitempty"`

@@ -30,6 +30,14 @@ func ApplyLocks(o fax.Order, p fax.Profile, now time.Time) (fax.Order, error) {
 		if !given && slices.Contains(d.Except, s.Key) {
 			value, given = emptyOptions[s.Key], true
 		}
+		if s.Key == "send.image" {
+			o.AskImages = false
+			for mode := range strings.SplitSeq(o.Layout.Or0().ImageEach, ",") {
+				if mode != "" && mode != s.Value {
+					value, given = mode, true
+				}
+			}
+		}
 		if s.Key == "send.at" && o.NotBefore != 0 {
 			at, err := ParseTime(s.Value, InZone(now, &d))
 			given = err != nil || at.Sub(o.NotBefore.Time()).Abs() > timeTolerance

@@ -61,7 +61,7 @@ func publicError(err error) fax.Error {
 	var e *fax.Error
 	switch {
 	case errors.As(err, &e):
-		return fax.Error{Kind: e.Kind, Text: truncate(e.Text), Also: e.Also, Sheets: e.Sheets}
+		return fax.Error{Kind: e.Kind, Text: truncate(e.Text), Also: e.Also, Sheets: e.Sheets, Images: e.Images}
 	case errors.Is(err, context.DeadlineExceeded):
 		return fax.Error{Kind: fax.Busy, Text: "the request timed out on the node: try again"}
 	case errors.Is(err, context.Canceled):

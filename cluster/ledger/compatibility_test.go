@@ -31,6 +31,8 @@ func TestNeeds(t *testing.T) {
 		"an end":              {encoded(Finish{Job: "j"}), 15},
 		"held for a stranger": {encoded(Finish{Job: "j", Stranger: &fax.Stranger{}}), 71},
 		"plain rendering":     {encoded(Submit{Job: fax.Job{Layout: &fax.Layout{Image: fax.ImagePlain}}}), Revision3},
+		"darker rendering":    {encoded(Submit{Job: fax.Job{Layout: &fax.Layout{Image: fax.ImageDarker}}}), Revision9},
+		"a document's mode":   {encoded(Submit{Job: fax.Job{Layout: &fax.Layout{ImageEach: ",picture"}}}), Revision9},
 		"a newer one":         {newer, 0x102},
 		"an import":           {encoded(Import{Commands: [][]byte{encoded(Note{}), {0, 5, 0x80}}}), 21},
 		"an import of newer":  {encoded(Import{Commands: [][]byte{encoded(Note{}), newer}}), 0x102},

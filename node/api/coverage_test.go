@@ -97,7 +97,7 @@ var onlyInBrowser = map[string]string{
 		ResolveNumber SendsFor TaskFilters`,
 	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder PreviewLine PreviewSnippet`,
 	"it concerns the pages that a browser shows":       `Downloaded Listed OpenText SealText Peek PrintedInBrowser Viewed`,
-	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax Unsend`,
+	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax PreviewFax Unsend`,
 	"tokens may not create credentials":                `PrinterSecret`,
 	"it is a diagnosis for an administrator":           `Trunks`,
 }

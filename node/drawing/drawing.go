@@ -85,7 +85,11 @@ func (d *Drawer) Draw(ctx context.Context, originals []pages.Original, l fax.Lay
 		opt.Country = o.Country // the same for all documents of a fax
 	}
 	info, err := imaging.Join(ctx, sources, out, opt)
-	return drawn(info), documentError(err)
+	done := drawn(info)
+	for i, doc := range info.Documents {
+		done.Documents = append(done.Documents, fax.Rendering{Pages: doc.Pages, Image: l.ImageOf(i), Scanned: doc.Scanned, Halftone: doc.Halftone})
+	}
+	return done, documentError(err)
 }
 
 // documentError rewords a conversion error for the fax's sender. If a converter failed or ran
@@ -143,7 +147,18 @@ func (d *Drawer) Cover(ctx context.Context, doc io.ReaderAt, size int64, o fax.O
 }
 
 func layoutOptions(l fax.Layout) (imaging.Options, error) {
-	o, err := imaging.Wishes(imaging.Words{Resolution: l.Resolution, Paper: l.Paper, Fit: l.Fit, Turn: l.Turn, Image: l.Image, Pages: l.Pages, Margin: l.Margin, Charset: l.Charset, Sheets: l.Sheets})
+	o, err := imaging.Wishes(imaging.Words{
+		Resolution: l.Resolution,
+		Paper:      l.Paper,
+		Fit:        l.Fit,
+		Turn:       l.Turn,
+		Image:      l.Image,
+		ImageEach:  l.ImageEach,
+		Pages:      l.Pages,
+		Margin:     l.Margin,
+		Charset:    l.Charset,
+		Sheets:     l.Sheets,
+	})
 	if err != nil {
 		return o, fax.Errorf(fax.Invalid, "%v", err)
 	}

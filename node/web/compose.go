@@ -168,7 +168,7 @@ func (r *request) send() error {
 		again.Sheets, again.Draft.Sheets = choice.All, choice.Active
 		return r.renderCompose(http.StatusPreconditionRequired, again)
 	}
-	if fax.NeedsConsent(err) {
+	if fax.NeedsConsent(err) && fax.ImageChoiceOf(err) == nil { // that question is beside the preview
 		again.Warning = r.ErrorText(err)
 	}
 	if again.Warning != "" || errors.As(err, &again.Questions) {

@@ -98,6 +98,11 @@ func (p partialVisit) SearchFaxes(ctx context.Context, q fax.Query) (items []fax
 	return items, err
 }
 
+func (p partialVisit) PreviewFax(ctx context.Context, o fax.Order) (preview fax.Preview, err error) {
+	preview.Pages, preview.Notes, preview.Open, err = p.Preview(ctx, o)
+	return preview, err
+}
+
 func (p partialVisit) Downloaded(ctx context.Context, id string, _ []int) error {
 	return p.Viewed(ctx, id)
 }

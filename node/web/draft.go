@@ -41,6 +41,7 @@ type draft struct {
 	TextOnly bool           // draw no shading or photographs; overrides Plain
 	Only     string         // page ranges
 	Sheets   string         // see fax.Layout
+	Images   string         // fax.Layout.ImageEach
 	Zone     *time.Location // of Day and Hour
 	Urgent   bool
 	Password string   // for encrypted files
@@ -57,6 +58,8 @@ type draft struct {
 	// Original, Marks and Basis are as in fax.Order; Marks is JSON. Markable asks for a preview with a canvas.
 	Original, Marks, Basis string
 	Markable               bool
+	// AskImages is set by the script, without which the form has no preview; see fax.Order.
+	AskImages bool
 	// The profile has ticked Sharp, Plain or Urgent, so clearing the box overrides the profile.
 	SharpPreset, PlainPreset, UrgentPreset bool
 }
@@ -166,6 +169,10 @@ func (d *draft) set(name, value string) {
 		d.Markable = true
 	case "sheets":
 		d.Sheets = value
+	case "images":
+		d.Images = value
+	case "ask-images":
+		d.AskImages = true
 	case "only":
 		d.Only = value
 	case "order":
@@ -190,12 +197,15 @@ func (d *draft) set(name, value string) {
 // answered returns the ID of the fax that d copies or replies to, or "".
 func (d draft) answered() string { return cmp.Or(d.Original, d.InReplyTo) }
 
-type file struct{ ID, Name string }
+type file struct {
+	ID, Name string
+	Image    string `json:"-"` // rendering mode
+}
 
 // Files returns the uploaded files, for redisplaying the form.
 func (d draft) Files() (all []file) {
 	for i, id := range d.Uploads {
-		f := file{id, "#" + strconv.Itoa(i+1)}
+		f := file{id, "#" + strconv.Itoa(i+1), fax.Layout{ImageEach: d.Images}.ImageOf(i)}
 		if i < len(d.Titles) {
 			f.Name = d.Titles[i]
 		}
@@ -206,7 +216,7 @@ func (d draft) Files() (all []file) {
 
 // Contents identifies the pages that the form would send. Consent to a warning holds only for these.
 func (d draft) Contents() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q%s%s", d.Uploads, d.Only, d.Marks, d.Sheets)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q%s%s%s", d.Uploads, d.Only, d.Marks, d.Sheets, d.Images)))
 }
 
 // order returns the sending options that apply to all recipients.
@@ -244,7 +254,8 @@ func (d draft) order() (o fax.Order, err error) {
 	} else {
 		o.Defaults.Except = []string{"send.cover"}
 	}
-	o.Layout, o.AskSheets = &fax.Layout{Pages: d.Only, Sheets: d.Sheets}, true
+	o.Layout = &fax.Layout{Pages: d.Only, Sheets: d.Sheets, ImageEach: d.Images}
+	o.AskSheets, o.AskImages = true, d.AskImages
 	switch {
 	case d.Low:
 		o.Layout.Resolution = "standard"

@@ -41,6 +41,8 @@ func mergeDrafts(base, mine, theirs fax.Draft) fax.Draft {
 		switch separator := separators[name]; {
 		case name == "marks":
 			value = mergeMarks(was, value, other)
+		case name == "images":
+			value = mergeImages(base, mine, theirs, merged.Documents)
 		case value == was:
 			value = other
 		case separator != "" && other != "" && other != was && other != value:
@@ -51,6 +53,26 @@ func mergeDrafts(base, mine, theirs fax.Draft) fax.Draft {
 		}
 	}
 	return merged
+}
+
+// mergeImages returns the rendering modes of the merged documents, whose places may have changed.
+func mergeImages(base, mine, theirs fax.Draft, documents []fax.DraftDocument) string {
+	var merged fax.Layout
+	for i, doc := range documents {
+		modeIn := func(d fax.Draft) string {
+			k := slices.IndexFunc(d.Documents, func(other fax.DraftDocument) bool { return other.Upload == doc.Upload })
+			if k < 0 {
+				return ""
+			}
+			return fax.Layout{ImageEach: d.Field("images")}.ImageOf(k)
+		}
+		mode := modeIn(mine)
+		if mode == modeIn(base) {
+			mode = modeIn(theirs)
+		}
+		merged = merged.WithImage(i, mode)
+	}
+	return merged.ImageEach
 }
 
 func mergeMarks(base, mine, theirs string) string {

@@ -34,6 +34,7 @@ func TestMergeDrafts(t *testing.T) {
 		{"upload=a&title=A", "", "upload=a&title=A&upload=b&title=B", "upload=b&title=B"},
 		{"subject=5 mg", "subject=50 mg", "subject=25 mg", "subject=25 mg / 50 mg"},
 		{"subject=b", "subject=bc", "subject=a / b", "subject=a / bc"},
+		{"upload=a&upload=b", "upload=a&upload=b&images=,darker", "upload=b&upload=c&images=,picture", "upload=b&title=#1&upload=c&title=#2&images=darker,picture"},
 		{"only=1", "only=2", "only=3", "only=2"},
 	} {
 		if got, want := fmt.Sprint(mergeDrafts(parse(c.base), parse(c.mine), parse(c.theirs))), fmt.Sprint(parse(c.want)); got != want {

@@ -395,6 +395,10 @@ func (o *fakeDesk) Preview(ctx context.Context, order fax.Order) (fax.Document, 
 	return o.on.Preview(ctx, order)
 }
 
+func (o *fakeDesk) PreviewFax(ctx context.Context, order fax.Order) (fax.Preview, error) {
+	return o.released().PreviewFax(ctx, order)
+}
+
 func (o *fakeDesk) PrintedInBrowser(ctx context.Context, id string, pages []int) error {
 	if o.on.PrintedInBrowser != nil {
 		return o.on.PrintedInBrowser(ctx, id, pages)

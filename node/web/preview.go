@@ -42,6 +42,8 @@ type previewResponse struct {
 	Canvas fax.Canvas `json:"canvas,omitzero"`
 	// LongCall is set if the call is unusually long.
 	LongCall *longCallWarning `json:"longCall,omitempty"`
+	// Scans lists the documents for which the user can choose a rendering mode.
+	Scans []scanChoice `json:"scans,omitempty"`
 }
 
 // longCallWarning is a fax.LongCall in the user's language.
@@ -89,7 +91,7 @@ func (r *request) preview() error {
 	if d.Markable {
 		p, err = r.visit.PreviewMarks(r.Context(), o)
 	} else {
-		p.Pages, p.Notes, p.Open, err = r.visit.Preview(r.Context(), o)
+		p, err = r.visit.PreviewFax(r.Context(), o)
 	}
 	if choice := fax.SheetChoiceOf(err); choice != nil { // see static/sheets.js
 		r.w.Header().Set("X-Sheets", url.Values{"all": {choice.All}, "active": {choice.Active}}.Encode())
@@ -101,14 +103,20 @@ func (r *request) preview() error {
 	redacted := slices.ContainsFunc(o.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkRedact })
 	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only, redacted: redacted})
 	answer := previewResponse{Notes: []string{}, Warnings: len(notes), Pages: sheets("/preview/"+o.ID, doc.Pages), Receivers: len(to), Canvas: p.Canvas}
-	long, err := r.visit.LongCall(r.Context(), o, doc)
-	if err != nil {
+	if answer.Scans, err = r.scanChoices(o, p); err != nil {
 		return adaptError(err)
 	}
-	answer.LongCall = r.warnOfLongCall(long)
+	undecided := slices.ContainsFunc(p.Documents, fax.Rendering.Undecided)
+	if !undecided { // the answer changes the length of the call
+		long, err := r.visit.LongCall(r.Context(), o, doc)
+		if err != nil {
+			return adaptError(err)
+		}
+		answer.LongCall = r.warnOfLongCall(long)
+	}
 	if o.Review = true; len(notes) > 0 { // the conversion is cached
 		_, _, _, err := r.visit.Preview(r.Context(), o)
-		answer.Harmless = err == nil
+		answer.Harmless = err == nil && !undecided
 	}
 	for _, note := range notes {
 		answer.Notes = append(answer.Notes, r.Phrase(note))

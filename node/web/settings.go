@@ -132,6 +132,7 @@ var notices = []struct {
 	{"notify.sent", msg("when a fax has been sent"), false},
 	{"notify.failed", msg("when a fax could not be sent"), false},
 	{"notify.each", msg("separately for each recipient, when a fax goes to several numbers"), true},
+	{"notify.first-page", msg("with the first page, in the mail about a sent fax"), true},
 }
 
 // notice is the check box of one notification.

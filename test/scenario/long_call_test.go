@@ -46,7 +46,7 @@ func TestLongCall(t *testing.T) {
 	const offer = `this call is unusually long: about 2m\d+s at 14400 bit/s\n--resolution standard saves about \w+, but small print`
 	expect(offer, "preview", photo)
 	expect(`33600 bit/s\n$`, "preview", photo, "--image", "text")
-	expect(`^all.pdf: 1 page\n  to 0301\n  to 0302\n`+offer, "send", "-d", "0301", "-d", "0302", photo, "--preview", "all.pdf")
+	expect(`^all.pdf: 1 page\n  to 0301\n  to 0302\n.*--image darker\)\n`+offer, "send", "-d", "0301", "-d", "0302", photo, "--preview", "all.pdf")
 	expect(`to 0301\n$`, "send", "0301", photo, "--image", "text", "--preview", "text.pdf")
 
 	expect(`^each.tif: 2 pages\n  to 0301\neach-2.tif: 2 pages\n  to 0302\n.*drawn as boxes`,
@@ -98,6 +98,7 @@ func TestBrowserLongCall(t *testing.T) {
 	b := tab("http://"+l.ip+":7480", 1280, 800)
 	b.signIn("admin", adminPassword)
 	b.compose("0301", l.photograph(t))
+	b.press("[value=picture]", "#long-call button")
 	b.awaitText("minutes, but small print and fine detail may become illegible.")
 	b.auditPage()
 	b.press("#long-call button", "#quality:has([value=low]:checked)")

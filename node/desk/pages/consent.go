@@ -27,6 +27,11 @@ func checkConsent(o fax.Order, d Drawn, count int) error {
 		err.Sheets = d.Sheets
 		return err
 	}
+	if i := slices.IndexFunc(d.Documents, fax.Rendering.Undecided); i >= 0 && o.AskImages {
+		err := fax.Errorf(fax.Unredacted, "%q may be a paper or a photograph; choose Darker or Photo for it", documentName(o, i, count)).(*fax.Error)
+		err.Images = &fax.ImageChoice{Documents: d.Documents}
+		return err
+	}
 	var incomplete error
 	if d.Loss != "" && (o.Whole || o.Review) && !o.AllowIncomplete {
 		losses := strings.Join(slices.Concat([]string{d.Loss}, d.MoreLosses), "; ")

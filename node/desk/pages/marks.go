@@ -36,6 +36,8 @@ type Marked struct {
 	*uploads.Document
 	Canvas fax.Canvas
 	Notes  []string // of the conversion and the marks
+
+	Documents []fax.Rendering // of the uploads among its pages
 }
 
 // withMarker calls f as one of the concurrent conversions.
@@ -78,7 +80,7 @@ func (m *Maker) MarkDocuments(ctx context.Context, docs []*uploads.Document, o f
 	}
 	defer base.Remove()
 	marked, err := m.mark(ctx, base, marking)
-	marked.Notes = slices.Concat(done.Notes, marked.Notes)
+	marked.Notes, marked.Documents = slices.Concat(done.Notes, marked.Notes), done.Documents
 	return marked, err
 }
 
@@ -122,7 +124,12 @@ func (m *Maker) Append(ctx context.Context, marked Marked, docs []*uploads.Docum
 		return Marked{}, err
 	}
 	marked.Canvas.Appended = done.Pages
-	return Marked{&uploads.Document{Content: out, Size: out.Size(), Hash: hex.EncodeToString(sum.Sum(nil))}, marked.Canvas, slices.Concat(marked.Notes, done.Notes)}, nil
+	return Marked{
+		Document:  &uploads.Document{Content: out, Size: out.Size(), Hash: hex.EncodeToString(sum.Sum(nil))},
+		Canvas:    marked.Canvas,
+		Notes:     slices.Concat(marked.Notes, done.Notes),
+		Documents: done.Documents,
+	}, nil
 }
 
 // MarkFax draws marks on a copy of the pages of f, as its viewers see them. It stores nothing.

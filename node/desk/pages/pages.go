@@ -98,6 +98,8 @@ type Drawn struct {
 	MoreLosses, Withdrawn []string
 	// Sheets is set if a workbook has several sheets.
 	Sheets *fax.SheetChoice
+	// Documents has an element for each original.
+	Documents []fax.Rendering
 }
 
 // Store converts documents to fax pages, stores the originals and the pages, and records
@@ -145,8 +147,8 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 			return err
 		}
 	}
-	if l := j.Layout.Or0(); l.Sheets != "" && !j.Unmade() { // only a retry needs them
-		l.Sheets, j.Layout = "", &l
+	if l := j.Layout.Or0(); l.Sheets+l.ImageEach != "" && !j.Unmade() { // only a retry needs them
+		l.Sheets, l.ImageEach, j.Layout = "", "", &l
 	}
 	if is {
 		j.Fax = j.Source
@@ -181,17 +183,24 @@ func (m *Maker) isFax(ctx context.Context, src io.ReaderAt, size int64, l fax.La
 // Make converts documents to TIFF-F, adds the cover page if requested, and stores the
 // result. It records the result in j, with the number of replicas.
 func (m *Maker) Make(ctx context.Context, docs []*uploads.Document, o fax.Order, j *fax.Job, progress func(done, of int)) error {
-	return m.make(ctx, m.put, docs, o, j, progress)
+	_, err := m.make(ctx, m.put, docs, o, j, progress)
+	return err
 }
 
 // Preview is like Make, but the pages stay on this node.
 func (m *Maker) Preview(ctx context.Context, docs []*uploads.Document, o fax.Order, j *fax.Job) error {
+	_, err := m.Render(ctx, docs, o, j)
+	return err
+}
+
+// Render is like Preview, and also describes the pages of each document.
+func (m *Maker) Render(ctx context.Context, docs []*uploads.Document, o fax.Order, j *fax.Job) ([]fax.Rendering, error) {
 	return m.make(ctx, m.putUnreferenced, docs, o, j, nil)
 }
 
-func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document, o fax.Order, j *fax.Job, progress func(done, of int)) error {
+func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document, o fax.Order, j *fax.Job, progress func(done, of int)) ([]fax.Rendering, error) {
 	if o.CoverOnly {
-		return m.storeCovered(ctx, put, strings.NewReader(""), 0, o, j)
+		return nil, m.storeCovered(ctx, put, strings.NewReader(""), 0, o, j)
 	}
 	key := m.cache.key(docs, o)
 	out, done := m.readCached(ctx, key)
@@ -199,38 +208,38 @@ func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document,
 	var err error
 	if !known {
 		if out, err = scratch.Create(m.Dir, "converted-*"); err != nil {
-			return fmt.Errorf("cannot create a file for the converted document: %w", err)
+			return nil, fmt.Errorf("cannot create a file for the converted document: %w", err)
 		}
 	}
 	defer out.Remove()
 	if !known {
 		if done, err = m.draw(ctx, out, docs, o, progress); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	refusal := checkConsent(o, done, len(docs))
 	// The pages are cached for a submission with consent, or with another cover. No job refers to
 	// them, so they expire after a day.
-	if !known && (refusal == nil && o.Cover != nil || refusal != nil && (o.Review || o.AskSheets) && !o.Whole) {
+	if !known && (refusal == nil && o.Cover != nil || refusal != nil && (o.Review || o.AskSheets || o.AskImages) && !o.Whole) {
 		alone, _, err := m.putUnreferenced(ctx, out.Reader())
 		if err != nil {
-			return fmt.Errorf("cannot store the converted document: %w", err)
+			return nil, fmt.Errorf("cannot store the converted document: %w", err)
 		}
 		m.cache.put(key, cacheEntry{done, alone.Hash})
 	}
 	if refusal != nil {
-		return refusal
+		return nil, refusal
 	}
 	if o.Cover != nil {
 		j.Notes, j.BodyPages = done.Notes, done.Pages
-		return m.storeCovered(ctx, put, out, out.Size(), o, j)
+		return done.Documents, m.storeCovered(ctx, put, out, out.Size(), o, j)
 	}
 	if j.Fax, j.Copies, err = put(ctx, out.Reader()); err != nil {
-		return fmt.Errorf("cannot store the converted document: %w", err)
+		return nil, fmt.Errorf("cannot store the converted document: %w", err)
 	}
 	j.Fax.Pages, j.Notes = done.Pages, done.Notes
 	m.cache.put(key, cacheEntry{done, j.Fax.Hash})
-	return nil
+	return done.Documents, nil
 }
 
 // draw renders the uploaded documents of o as fax pages.

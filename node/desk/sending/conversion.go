@@ -64,8 +64,13 @@ func (s Sending) reconvert(ctx context.Context, a fax.Account, j fax.Job) (fax.J
 // The uploads remain available, and the pages are stored for a day so that submitting needs no
 // second conversion. Preview asks for consent only if o.Whole or o.Review is set.
 func (s Sending) Preview(ctx context.Context, o fax.Order) (doc fax.Document, notes []string, open func(context.Context) (io.ReadCloser, error), err error) {
-	p, err := s.preview(ctx, o, o.Marked())
+	p, err := s.PreviewFax(ctx, o)
 	return p.Pages, p.Notes, p.Open, err
+}
+
+// PreviewFax is like Preview, and also describes the pages of each document.
+func (s Sending) PreviewFax(ctx context.Context, o fax.Order) (fax.Preview, error) {
+	return s.preview(ctx, o, o.Marked())
 }
 
 // PreviewMarks is like Preview, and also describes the pages and marks, even if o has no marks yet.
@@ -117,7 +122,7 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 	}
 	o = r.Order
 	o.AllowUnredacted = o.AllowUnredacted || !o.Whole && !o.Review
-	o.Country = s.country()
+	o.Country, o.AskImages = s.country(), false
 	if withCanvas {
 		marked, err := s.previewMarks(ctx, a, o, all)
 		if err != nil {
@@ -125,9 +130,14 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 		}
 		defer marked.Close()
 		all, o, p.Canvas, p.Notes = []*uploads.Document{marked.Document}, ofMarked(o), marked.Canvas, marked.Notes
+		p.Documents = marked.Documents
 	}
 	j := fax.Job{ID: o.ID, Submitted: access.Now()}
-	if err := s.cfg.Pages.Preview(ctx, all, o, &j); err != nil {
+	documents, err := s.cfg.Pages.Render(ctx, all, o, &j)
+	if !withCanvas {
+		p.Documents = documents
+	}
+	if err != nil {
 		var failed *pages.Unmade
 		if errors.As(err, &failed) {
 			return p, fax.Errorf(fax.Unsupported, "cannot convert the file to fax pages: %v", failed.Err)

@@ -34,6 +34,14 @@ func checkPages(o fax.Order) error {
 	if len(o.More) > 0 && l.Pages != "" && o.Original == "" {
 		return fax.Errorf(fax.Invalid, "a page range works only with a single document; send the documents separately, or send all pages")
 	}
+	for i, mode := range strings.Split(l.ImageEach, ",") {
+		if i > len(o.More) {
+			return fax.Errorf(fax.Invalid, "there are more image modes than documents")
+		}
+		if err := (&fax.Layout{Image: mode}).Check(); err != nil {
+			return err
+		}
+	}
 	return l.Check()
 }
 

@@ -151,7 +151,7 @@ func flattened(d fax.Draft) fax.Draft {
 	}
 	d.Documents = []fax.DraftDocument{{Upload: ids.New(time.Now()), Name: d.Documents[0].Name}}
 	d.Fields = slices.DeleteFunc(slices.Clone(d.Fields), func(f fax.DraftField) bool {
-		return slices.Contains([]string{"original", "marks", "basis", "only"}, f.Name)
+		return slices.Contains([]string{"original", "marks", "basis", "only", "images"}, f.Name)
 	})
 	return d
 }

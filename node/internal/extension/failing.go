@@ -56,6 +56,9 @@ func (Unsupported) PreviewCoverPage(ctx, string, string) ([]byte, error) {
 }
 func (Unsupported) PutCoverPage(ctx, fax.CoverPage) error { return errMissing }
 func (Unsupported) DropCoverPage(ctx, string) error       { return errMissing }
+func (Unsupported) PreviewFax(ctx, fax.Order) (fax.Preview, error) {
+	return *new(fax.Preview), errMissing
+}
 func (Unsupported) PreviewMarks(ctx, fax.Order) (fax.Preview, error) {
 	return *new(fax.Preview), errMissing
 }

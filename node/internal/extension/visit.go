@@ -62,6 +62,7 @@ type Visit interface {
 	PreviewCoverPage(ctx context.Context, name, language string) ([]byte, error)
 	PutCoverPage(ctx context.Context, p fax.CoverPage) error
 	DropCoverPage(ctx context.Context, name string) error
+	PreviewFax(ctx context.Context, o fax.Order) (fax.Preview, error)
 	PreviewMarks(ctx context.Context, o fax.Order) (fax.Preview, error)
 	LongCall(ctx context.Context, o fax.Order, previewed fax.Document) (*fax.LongCall, error)
 	Signature(ctx context.Context) ([]byte, error)

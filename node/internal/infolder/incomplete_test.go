@@ -188,3 +188,16 @@ func TestSuccessorDoesNotSendAgain(t *testing.T) {
 		t.Errorf("faxes %q, alarm %q", f.faxes, f.folder.Refused())
 	}
 }
+
+func TestSidecarChoosesDarker(t *testing.T) {
+	f := newFixture(t, "to=0301.png", "A", "to=0301.png.json", `{"layout": {"image": "darker"}}`)
+	root, err := os.OpenRoot(f.folder.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer root.Close()
+	o, _, err := readRequest(root, f.Complete, "to=0301.png", "to=0301.png.json")
+	if err != nil || o.Layout.Or0().Image != fax.ImageDarker {
+		t.Errorf("got %+v, %v", o, err)
+	}
+}

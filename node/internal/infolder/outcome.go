@@ -26,6 +26,8 @@ type result struct {
 	Fax     string `json:"fax,omitempty"` // ID
 	Pages   int    `json:"pages,omitempty"`
 	Size    int64  `json:"size,omitempty"` // of the document that was faxed, in bytes
+
+	Notes []string `json:"notes,omitempty"` // see fax.Job
 }
 
 // needsNotice reports whether the outcome is one that no event of a fax reports.
@@ -77,7 +79,7 @@ func (p poll) outcome(ctx context.Context, entry, name string) (*result, error) 
 		return nil, err
 	}
 	outcomes := map[fax.State]string{fax.Done: "sent", fax.Cancelled: "cancelled"}
-	r := &result{Outcome: cmp.Or(outcomes[j.State], "failed"), Reason: j.Reason, Fax: j.ID, Pages: j.Fax.Pages, Size: j.Source.Size}
+	r := &result{Outcome: cmp.Or(outcomes[j.State], "failed"), Reason: j.Reason, Fax: j.ID, Pages: j.Fax.Pages, Size: j.Source.Size, Notes: j.Notes}
 	if j.State != fax.Done {
 		return r, nil
 	}

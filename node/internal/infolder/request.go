@@ -73,9 +73,10 @@ var conflictCopy = regexp.MustCompile(`(?i)[._](?:sync-)?conflict-\d{8}|\([^()]*
 
 // sidecar is the content of the file DOCUMENT.json.
 type sidecar struct {
-	To    numberList `json:"to"`
-	Title string     `json:"title"`
-	Cover *fax.Cover `json:"cover"`
+	To     numberList  `json:"to"`
+	Title  string      `json:"title"`
+	Cover  *fax.Cover  `json:"cover"`
+	Layout *fax.Layout `json:"layout"`
 
 	AllowIncomplete bool `json:"allow_incomplete"`
 	AllowUnredacted bool `json:"allow_unredacted"`
@@ -191,8 +192,16 @@ func readRequest(root *os.Root, plan extract.Plan, file, sidecarFile string) (o 
 	for _, number := range numbers {
 		to = append(to, fax.Recipient{Number: number})
 	}
-	o = fax.Order{Title: cmp.Or(s.Title, strings.ToValidUTF8(title, "?")), Names: []string{name}, Cover: s.Cover, Whole: true, Defaults: &fax.Defaults{},
-		AllowIncomplete: s.AllowIncomplete, AllowUnredacted: s.AllowUnredacted}
+	o = fax.Order{
+		Title:           cmp.Or(s.Title, strings.ToValidUTF8(title, "?")),
+		Names:           []string{name},
+		Cover:           s.Cover,
+		Layout:          s.Layout,
+		Whole:           true,
+		Defaults:        &fax.Defaults{},
+		AllowIncomplete: s.AllowIncomplete,
+		AllowUnredacted: s.AllowUnredacted,
+	}
 	return o, to, checkEnd(root, file)
 }
 

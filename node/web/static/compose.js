@@ -1,6 +1,7 @@
 // New fax: receivers from the address books, files dropped and handed in at once, and
 // the pages as the receiver will get them.
 import { autosave } from "./autosave.js";
+import { watchImageModes } from "./image-modes.js";
 import { watchLongCall } from "./long-call.js";
 import { all, one, request, setAddress } from "./page.js";
 import { dismiss, isName } from "./picker.js";
@@ -65,8 +66,12 @@ if (form) {
     files.append(li);
     return li.row = { li, text, signal: removed.signal };
   };
-  const listStored = (id, name) => row(name).li.prepend(hidden("upload", id), hidden("title", name));
-  for (const li of all("li", files)) { li.remove(); listStored(one("[name=upload]", li).value, one("span", li).textContent); }
+  const listStored = (id, name, image = "") => {
+    const { li } = row(name);
+    li.dataset.image = image;
+    li.prepend(hidden("upload", id), hidden("title", name));
+  };
+  for (const li of all("li", files)) { li.remove(); listStored(one("[name=upload]", li).value, one("span", li).textContent, li.dataset.image); }
   const upload = async (f, { li, text, signal }) => {
     text.textContent = f.name + ", " + t("uploading…");
     try {
@@ -102,7 +107,7 @@ if (form) {
   form.addEventListener("leave", ({ detail }) => {
     detail.receivers = all(".pill").map(p => p.who);
     detail.files = all("li", files).map(li => li.file).filter(Boolean);
-    detail.rows = all("li", files).map(li => ({ id: one("[name=upload]", li)?.value, local: !!li.file }));
+    detail.rows = all("li", files).map(li => ({ id: one("[name=upload]", li)?.value, local: !!li.file, image: li.dataset.image }));
     detail.names = all("li", files).map(li => li.called ?? one("span", li).textContent);
   });
   form.addEventListener("come", ({ detail }) => {
@@ -111,13 +116,15 @@ if (form) {
     const inDraft = all("[name=upload]", files).map(input => input.value); // these files are at every server
     files.replaceChildren();
     for (const [i, name] of detail.names.entries()) {
-      const { id, local = true } = detail.rows?.[i] ?? {}, k = local ? detail.files.findIndex(f => f.Name === name) : -1;
-      if (k >= 0) listStored(detail.files.splice(k, 1)[0].ID, name);
-      else if (id && (!local || inDraft.includes(id))) listStored(id, name);
+      const { id, local = true, image } = detail.rows?.[i] ?? {}, k = local ? detail.files.findIndex(f => f.Name === name) : -1;
+      if (k >= 0) listStored(detail.files.splice(k, 1)[0].ID, name, image);
+      else if (id && (!local || inDraft.includes(id))) listStored(id, name, image);
       else Object.assign(row(name).text, { className: "error", textContent: t("%s: please choose this file again.", name) });
     }
     look();
   });
+
+  watchImageModes(form);
 
   // The address of the page names the draft, so that it opens again after a reload or a sign-in.
   const { changed, unchanged } = autosave(form, address => {
@@ -172,8 +179,8 @@ if (form) {
       f.append(face, made("figcaption", t("Page %s of %s", p.number, n)));
       return f;
     }));
-    all("#preview img").forEach((img, i) => { img.src = pages[i].picture; img.style.aspectRatio = ""; });
-    previewed({ figures: ids ? all("#preview .sheet") : [], canvas: body.canvas, sent, longCall: body.longCall });
+    all("#preview .sheet img").forEach((img, i) => { img.src = pages[i].picture; img.style.aspectRatio = ""; });
+    previewed({ figures: ids ? all("#preview .sheet") : [], canvas: body.canvas, sent, longCall: body.longCall, scans: body.scans });
     note.textContent = [t("%d page|%d pages", n), ...notes.map(text => text[0].toUpperCase() + text.slice(1))].join(". ");
     const size = ids ? t("%d page|%d pages", n) : t("Cover page only");
     sum.textContent = many > 1 ? t("%s, about %[3]d minute for each of %[2]d recipients|%s, about %[3]d minutes for each of %[2]d recipients", size, many, minutes) : t("%s, about %d minute|%s, about %d minutes", size, minutes);

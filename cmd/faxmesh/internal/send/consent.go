@@ -33,10 +33,16 @@ func (f consentFlags) apply(o *fax.Order, asking bool) {
 // submitWithConsent is like submit. If the node warns about the content and o.Review is set, it asks
 // the user, and records the answers in o.
 func (a *app) submitWithConsent(ctx context.Context, c *clientlib.Client, parts []document, o *fax.Order, recipients []fax.Recipient) (fax.Job, error) {
-	o.AskSheets = o.Review
+	o.AskSheets, o.AskImages = o.Review, o.Review
 	job, err := a.submit(ctx, c, parts, *o, recipients)
 	if choice := fax.SheetChoiceOf(err); choice != nil {
 		if err := a.chooseSheets(o, choice); err != nil {
+			return job, err
+		}
+		job, err = a.submit(ctx, c, parts, *o, recipients)
+	}
+	if choice := fax.ImageChoiceOf(err); choice != nil {
+		if err := a.chooseImages(ctx, c, parts, o, choice); err != nil {
 			return job, err
 		}
 		job, err = a.submit(ctx, c, parts, *o, recipients)

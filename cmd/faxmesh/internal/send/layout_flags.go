@@ -20,7 +20,7 @@ var layoutFlags = [...]layoutFlag{
 	{"page-size", "paper size (\"own\" keeps each page's original size, up to A3)", fax.Papers(), func(l *fax.Layout) *string { return &l.Paper }},
 	{"fit", "how pages fit the paper (shrunk if too large, scaled to fill, or cropped)", fax.Fits(), func(l *fax.Layout) *string { return &l.Fit }},
 	{"rotate", "clockwise rotation in degrees", fax.Turns(), func(l *fax.Layout) *string { return &l.Turn }},
-	{"image", "rendering mode (text is sharp, picture is dithered, plain has no enhancement)", fax.Images(), func(l *fax.Layout) *string { return &l.Image }},
+	{"image", "rendering mode (darker keeps pale writing, picture is for photographs, text is sharp, plain has no enhancement)", fax.Images(), func(l *fax.Layout) *string { return &l.Image }},
 }
 
 func addLayout(cmd *cobra.Command, l *fax.Layout) {

@@ -50,6 +50,11 @@ func (a *app) savePreview(ctx context.Context, c *clientlib.Client, o fax.Order,
 	if err != nil {
 		return p, err
 	}
+	return fetchPreview(ctx, c, o, parts, func(pages cli.FaxPages) error { return a.Write(pages, out) })
+}
+
+// fetchPreview calls use with the pages that the node would send for o.
+func fetchPreview(ctx context.Context, c *clientlib.Client, o fax.Order, parts []document, use func(cli.FaxPages) error) (p fax.Preview, err error) {
 	var all []clientlib.Document
 	for _, d := range parts {
 		r, err := d.open()
@@ -71,7 +76,7 @@ func (a *app) savePreview(ctx context.Context, c *clientlib.Client, o fax.Order,
 	if err != nil {
 		return p, err
 	}
-	return p, a.Write(pages, out)
+	return p, use(pages)
 }
 
 // printWarnings prints the notes of a preview, and its warning of a long call if there is one.

@@ -51,6 +51,7 @@ func (n *Node) openMailOut() delivery.Kind {
 		Conditions: &n.conditions,
 		Settings:   n.gatewaySettings,
 		WebURL:     n.webURL,
+		Faxes:      n.faxes,
 		Log:        n.log,
 	}
 	n.live.subscribe(func(cfg *Config) { n.mailer.Use(cfg.Mail.gateway()) }, "MAIL")

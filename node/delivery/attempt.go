@@ -137,6 +137,7 @@ func (r *Runner) newAttempt(ctx context.Context, d ledger.Delivery) Attempt {
 		Received: func() (fax.ReceivedFax, error) { return r.cfg.Faxes.Received(d.Fax()) },
 		Job:      r.jobOf(d),
 		Filings:  r.filingsOf(d),
+		Disclose: func() error { return r.disclose(d) },
 		Unseal:   r.cfg.Unseal,
 		Text:     r.textOf(ctx, d),
 		WritePDF: func(w io.Writer) error {

@@ -50,6 +50,8 @@ type Attempt struct {
 	Received func() (fax.ReceivedFax, error)
 	// Job returns the outgoing fax that the delivery concerns.
 	Job func() (fax.Job, error)
+	// Disclose records that the delivery hands out content of its fax. WritePDF and WriteTIFF call it themselves.
+	Disclose func() error
 	// Unseal is Config.Unseal.
 	Unseal func(sealed []byte, binding string) (string, error)
 	// WritePDF writes the received fax as a PDF, which says so if the fax is incomplete.

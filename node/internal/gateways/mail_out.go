@@ -21,6 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/mailout"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -35,6 +36,7 @@ type Mailer struct {
 	Conditions *alarm.Conditions
 	Settings   func() Settings              // returns those in force
 	WebURL     func(peer netip.Addr) string // for links
+	Faxes      faxstore.Store
 	Log        *slog.Logger
 
 	// Unrelayed is an address for which the mail server has refused this node, or nil.
@@ -70,8 +72,8 @@ func (s *Mailer) Start() delivery.Kind {
 	rpc.Provide(s.Cluster, MethodSendsMail, func() bool { return s.Settings().Mail.SMTP.Addr != "" })
 	s.place.Store(&alarm.Place{})
 	rpc.Provide(s.Cluster, methodIsland, s.describeIsland)
-	kind := s.mailKind(nil)
-	kind.Serves = func(t fax.Target) bool { return s.mailKind(nil).Serves(t) }
+	kind := s.mailKind(context.Background(), nil)
+	kind.Serves = func(t fax.Target) bool { return s.mailKind(context.Background(), nil).Serves(t) }
 	kind.NotBefore, kind.Deliver = s.notBefore, s.deliver
 	return kind
 }
@@ -82,7 +84,7 @@ func (s *Mailer) deliver(ctx context.Context, a delivery.Attempt) (string, error
 	if err != nil {
 		return "", err
 	}
-	reply, err := s.mailKind(companions).Deliver(ctx, a)
+	reply, err := s.mailKind(ctx, companions).Deliver(ctx, a)
 	s.NoteResult(to, err)
 	if err == nil && isAlarmMail(a.Event) && !strings.HasPrefix(reply, disclosure.NotSent) {
 		s.noteAlarmMail(ctx, to, companions, reply)
@@ -113,7 +115,7 @@ func RelayAdvice(name string) string {
 }
 
 // mailKind returns the delivery method of the current mail server. Its mail also lists the alarms of companions.
-func (s *Mailer) mailKind(companions []fax.Delivery) delivery.Kind {
+func (s *Mailer) mailKind(ctx context.Context, companions []fax.Delivery) delivery.Kind {
 	return s.relay.Load().Kind(func(a delivery.Attempt) (mailout.Message, error) {
 		cfg := s.Settings()
 		zone := cmp.Or(cfg.Zone, time.Local)
@@ -124,6 +126,9 @@ func (s *Mailer) mailKind(companions []fax.Delivery) delivery.Kind {
 		m, err := s.composeMail(a, s.WebURL(netip.Addr{}), zone)
 		if len(companions) > 0 {
 			m = mailout.Alarms(append(companions, a.Event), s.WebURL(netip.Addr{}), zone)
+		}
+		if err == nil && a.Event.Event.Kind == fax.EventSent {
+			s.showFirstPage(ctx, a, &m)
 		}
 		m.Date = a.Event.Event.At.Time().In(zone)
 		return m, err
@@ -177,7 +182,7 @@ func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Locat
 	}
 	var pdf bytes.Buffer
 	err = a.WritePDF(&pdf)
-	m.PDF = pdf.Bytes()
+	m.File = pdf.Bytes()
 	return m, err
 }
 
@@ -248,7 +253,11 @@ func (s *Mailer) checkEnabled(e fax.Event, address string) error {
 func (s *Mailer) checkMayView(account, id string) error {
 	a, _, err := s.Cluster.Ledger().Account(account)
 	if err == nil {
-		_, err = sight.Of(access.New(access.Office{Node: s.Cluster.Name(), Ledger: s.Cluster.Ledger(), Log: s.Log}), a).Received(id)
+		_, err = sight.Of(s.office(), a).Received(id)
 	}
 	return err
+}
+
+func (s *Mailer) office() *access.Office {
+	return access.New(access.Office{Node: s.Cluster.Name(), Ledger: s.Cluster.Ledger(), Log: s.Log})
 }

@@ -40,7 +40,7 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 			}
 			m.To = a.Target().Address
 			response, err := r.Send(ctx, cmp.Or(m.key, a.UniqueID()), m)
-			if kind := a.Event.Event.Kind; err == nil && len(m.PDF) == 0 && (kind == fax.EventReceived || kind == fax.EventAssigned) {
+			if kind := a.Event.Event.Kind; err == nil && len(m.File) == 0 && (kind == fax.EventReceived || kind == fax.EventAssigned) {
 				response = disclosure.WithoutPages + ": " + response
 			}
 			return response, err

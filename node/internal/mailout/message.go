@@ -27,7 +27,7 @@ type Message struct {
 	Subject   string
 	Text      string
 	FileName  string
-	PDF       []byte // nil for no attachment
+	File      []byte // a PDF file or a PNG image; nil for no attachment
 	Refusal   bool   // the mail answers a refused mail
 
 	key      string  // if set, forms the Message-ID: mail systems drop a mail whose ID they have seen, even with more alarms
@@ -60,7 +60,7 @@ func (m *Message) Bytes() []byte {
 	field("X-Faxmesh-Loop", m.From)
 	field("MIME-Version", "1.0")
 	const plain, printable = "text/plain; charset=utf-8", "quoted-printable"
-	if m.PDF == nil && m.report == nil {
+	if m.File == nil && m.report == nil {
 		field("Content-Type", plain)
 		field("Content-Transfer-Encoding", printable)
 		b.WriteString("\r\n")
@@ -78,17 +78,23 @@ func (m *Message) Bytes() []byte {
 	if m.report != nil {
 		m.writeReport(parts)
 	} else {
-		m.writePDF(parts)
+		m.writeFile(parts)
 	}
 	_ = parts.Close()
 	return b.Bytes()
 }
 
-func (m *Message) writePDF(parts *multipart.Writer) {
-	w, _ := parts.CreatePart(textproto.MIMEHeader{"Content-Transfer-Encoding": {"base64"},
-		"Content-Type":        {mime.FormatMediaType("application/pdf", map[string]string{"name": m.FileName})},
-		"Content-Disposition": {mime.FormatMediaType("attachment", map[string]string{"filename": m.FileName})}})
-	for line := range slices.Chunk(m.PDF, 57) { // 76 characters
+func (m *Message) writeFile(parts *multipart.Writer) {
+	mediaType, disposition := "application/pdf", "attachment"
+	if bytes.HasPrefix(m.File, []byte("\x89PNG")) {
+		mediaType, disposition = "image/png", "inline"
+	}
+	w, _ := parts.CreatePart(textproto.MIMEHeader{
+		"Content-Transfer-Encoding": {"base64"},
+		"Content-Type":              {mime.FormatMediaType(mediaType, map[string]string{"name": m.FileName})},
+		"Content-Disposition":       {mime.FormatMediaType(disposition, map[string]string{"filename": m.FileName})},
+	})
+	for line := range slices.Chunk(m.File, 57) { // 76 characters
 		fmt.Fprint(w, base64.StdEncoding.EncodeToString(line), "\r\n")
 	}
 }

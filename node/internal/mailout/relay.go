@@ -40,7 +40,7 @@ func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, e
 			return reply, err
 		}
 	}
-	if reply, err = r.send(ctx, id, r.From, m); m.PDF == nil || m.needsPDF || !isTooLarge(err) {
+	if reply, err = r.send(ctx, id, r.From, m); m.File == nil || m.needsPDF || !isTooLarge(err) {
 		return reply, err
 	}
 	if reply, err = r.send(ctx, id, r.From, m.withoutPages()); err != nil {

@@ -91,7 +91,7 @@ func TestLargeFaxOverStartTLS(t *testing.T) {
 		defer server.Close()
 		r := Relay{From: "a@example.com", Server: mailconn.Server{Addr: ln.Addr().String(), Security: mailconn.StartTLS, Roots: roots}}
 		for size, attached := range map[int]bool{100: true, limit: false} {
-			reply, err := r.Send(t.Context(), "id", Message{To: "b@example.com", Text: "Open it: https://fax.example.com/fax/1", PDF: make([]byte, size)})
+			reply, err := r.Send(t.Context(), "id", Message{To: "b@example.com", Text: "Open it: https://fax.example.com/fax/1", File: make([]byte, size)})
 			if err != nil {
 				t.Fatal(err)
 			}

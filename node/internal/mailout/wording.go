@@ -48,14 +48,14 @@ func Filed(p fax.FiledPaper, subject string, zone *time.Location) Message {
 		Subject:  subject,
 		Text:     paragraphs(fields, p.Warning, about+row("Filed by", p.By)+row("Document", p.Document)),
 		FileName: p.File,
-		PDF:      p.PDF,
+		File:     p.PDF,
 		needsPDF: true,
 	}
 }
 
 // withoutPages returns m for a fax that is too large to attach. The text of Received has the link.
 func (m Message) withoutPages() Message {
-	m.PDF, m.Text = nil, paragraphs("This fax is too large for the mail server, so its pages are NOT attached.", m.Text)
+	m.File, m.Text = nil, paragraphs("This fax is too large for the mail server, so its pages are NOT attached.", m.Text)
 	return m
 }
 

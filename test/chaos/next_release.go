@@ -57,7 +57,7 @@ func nextRelease(module, dir string) (overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = edit("cluster/ledger/command_table.go", func(source []byte) ([]byte, bool) {
+	err = edit("cluster/ledger/core_command_table.go", func(source []byte) ([]byte, bool) {
 		withRow := fmt.Appendf(nil, "${0}\t%d: row[OfNextRelease](quorumOnly, otherChange, MaxCommand),\n", number)
 		return tableStart.ReplaceAll(source, withRow), tableStart.Match(source)
 	})
@@ -66,7 +66,7 @@ func nextRelease(module, dir string) (overlay, error) {
 	}
 	// By then this release has shipped, so its commands are the baseline that every node
 	// supports.
-	err = edit("cluster/ledger/compatibility.go", func(source []byte) ([]byte, bool) {
+	err = edit("cluster/ledger/core_compatibility.go", func(source []byte) ([]byte, bool) {
 		return baseline.ReplaceAll(source, fmt.Appendf(nil, "\tBaseline = %d", number-1)), len(baseline.FindAll(source, -1)) == 1
 	})
 	if err != nil {
@@ -81,7 +81,7 @@ func nextRelease(module, dir string) (overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	files[filepath.Join(module, "cluster", "ledger", "of_next_release.go")] = []byte(nextLedger)
+	files[filepath.Join(module, "cluster", "ledger", "core_next_release.go")] = []byte(nextLedger)
 	files[filepath.Join(module, "cluster", "of_next_release.go")] = fmt.Appendf(nil, nextCluster, changesVariable, logNewCommit)
 	return writeOverlay(dir, files)
 }

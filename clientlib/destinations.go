@@ -7,7 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/wire"
 )
 
-// Destinations lists the external systems, such as webhooks, that are notified of faxes.
+// Destinations lists the webhooks.
 func (c *Client) Destinations(ctx context.Context) ([]fax.Destination, error) {
 	return collect(ctx, c, wire.AskDestinations, &wire.Done{})
 }
@@ -28,12 +28,12 @@ func (c *Client) AddDestination(ctx context.Context, t fax.Destination) (secret 
 	return answer.Token, err
 }
 
-// EditDestination changes a destination, which keeps its secret and its pending events.
+// EditDestination changes a webhook, which keeps its secret and its pending events.
 func (c *Client) EditDestination(ctx context.Context, name string, e fax.DestinationEdit) error {
 	return do(ctx, c, wire.AskEditDestination, &wire.EditDestination{Name: name, Edit: e})
 }
 
-// RotateSecret replaces the secret of a destination and returns the new one. For 24 hours,
+// RotateSecret replaces the secret of a webhook and returns the new one. For 24 hours,
 // events are signed with both.
 func (c *Client) RotateSecret(ctx context.Context, name string) (secret string, err error) {
 	answer, err := ask(ctx, c, wire.AskRotateSecret, &wire.DestinationByName{Name: name})
@@ -46,21 +46,19 @@ func (c *Client) SetDestinationHeader(ctx context.Context, name, header string) 
 	return do(ctx, c, wire.AskDestinationHeader, &wire.DestinationHeader{Name: name, Header: header})
 }
 
-// DropDestination removes a receiver of events, such as a webhook, and discards its
-// undelivered events.
+// DropDestination removes a webhook and discards its undelivered events.
 func (c *Client) DropDestination(ctx context.Context, name string) error {
 	return do(ctx, c, wire.AskDropDestination, &wire.DestinationByName{Name: name})
 }
 
-// TestDestination sends one test event to a destination (a webhook, for example), without
+// TestDestination sends one test event to a webhook, without
 // retries. It returns an ID that identifies the test event in the result of Deliveries.
 func (c *Client) TestDestination(ctx context.Context, name string) (id string, err error) {
 	answer, err := ask(ctx, c, wire.AskTestDestination, &wire.DestinationByName{Name: name})
 	return answer.ID, err
 }
 
-// Deliveries lists the events recently sent to the named destination (such as a webhook),
-// followed by those still pending.
+// Deliveries lists the events recently sent to the named webhook, followed by those still pending.
 func (c *Client) Deliveries(ctx context.Context, name string) ([]fax.Delivery, error) {
 	return collect(ctx, c, wire.AskDeliveries, &wire.DestinationByName{Name: name})
 }

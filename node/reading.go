@@ -62,7 +62,7 @@ func (n *Node) openReading() {
 	n.reading = &reading.Service{
 		Cluster:    n.cluster,
 		Faxes:      n.faxes,
-		Filing:     filing.Config{Ledger: n.cluster.Ledger(), Rules: &n.ruleCache, Propose: n.cluster.Propose, Logger: n.log},
+		Routing:    filing.Config{Ledger: n.cluster.Ledger(), Rules: &n.ruleCache, Propose: n.cluster.Propose, Logger: n.log},
 		Conditions: &n.conditions,
 		Tasks:      n.tasks,
 		Log:        n.log,

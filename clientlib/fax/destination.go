@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Destination is an external system, such as a webhook, that receives fax events.
+// Destination is a webhook: an address that receives fax events. A records system is a FilingDestination.
 type Destination struct {
 	Name    string      `msgpack:"n" json:"name"`                   // unique among the destinations
 	Kind    string      `msgpack:"k" json:"kind"`                   // always "webhook"

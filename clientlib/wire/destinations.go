@@ -2,7 +2,7 @@ package wire
 
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
-// Commands that manage destinations, such as webhooks, which receive fax events.
+// Commands that manage webhooks, which receive fax events.
 var (
 	AskDestinations      = list[Done]("destinations", func(a *DestinationList) *[]fax.Destination { return &a.Destinations }, administrators, "lists the external receivers of events, such as webhooks")
 	AskAddDestination    = once[AddDestination, Token]("add-destination", administrators, "returns the secret with which events are signed")
@@ -14,7 +14,7 @@ var (
 	AskDeliveries        = list[DestinationByName]("deliveries", func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries }, administrators, "lists the events recently sent to the destination, then the pending events")
 )
 
-// AddDestination adds a destination.
+// AddDestination adds a webhook.
 type AddDestination struct {
 	Name    string          `msgpack:"n"`
 	Kind    string          `msgpack:"k"`
@@ -36,7 +36,7 @@ func (a *AddDestination) Check() error {
 	return f.err
 }
 
-// EditDestination changes a destination.
+// EditDestination changes a webhook.
 type EditDestination struct {
 	Name string              `msgpack:"n"`
 	Edit fax.DestinationEdit `msgpack:"e"`
@@ -45,7 +45,7 @@ type EditDestination struct {
 // Check implements Message. The desk checks the values.
 func (e *EditDestination) Check() error { return fax.CheckName("destination", e.Name) }
 
-// DestinationHeader sets the authorization header of a destination.
+// DestinationHeader sets the authorization header of a webhook.
 type DestinationHeader struct {
 	Name   string `msgpack:"n"`
 	Header string `msgpack:"h"` // "Name: value", or "" to remove it
@@ -59,7 +59,7 @@ func (h *DestinationHeader) Check() error {
 	return f.err
 }
 
-// DestinationByName names the destination that a command applies to.
+// DestinationByName names the webhook that a command applies to.
 type DestinationByName struct {
 	Name string `msgpack:"n"`
 }
@@ -67,7 +67,7 @@ type DestinationByName struct {
 // Check implements Message.
 func (b *DestinationByName) Check() error { return fax.CheckName("destination", b.Name) }
 
-// DestinationList is one batch of destinations.
+// DestinationList is one batch of webhooks.
 type DestinationList struct {
 	Destinations []fax.Destination `msgpack:"i"`
 }

@@ -99,10 +99,10 @@ func (c PutApplication) addWebhook(d *delta, r *accountRecord) error {
 	if _, err := c.Webhook.apply(d); err != nil {
 		return err
 	}
-	hook, err := d.destination(c.Webhook.Destination.Name)
+	hook, err := d.webhook(c.Webhook.Destination.Name)
 	if err == nil {
 		hook.By, hook.Born = r.Account.Name, r.Born
-		d.store(inDestinations, fax.Fold(hook.Name), *hook)
+		d.store(inWebhooks, fax.Fold(hook.Name), *hook)
 	}
 	return err
 }

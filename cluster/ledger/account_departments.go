@@ -241,7 +241,7 @@ func (c DropDepartment) apply(d *delta) (*fax.Job, error) {
 		d.left(r, m.Account, stamp{c.By, c.Node, c.At})
 	}
 	d.removeFromRules("", r.Department.Name)
-	for _, t := range all[destinationRecord](d, inDestinations) {
+	for _, t := range all[webhookRecord](d, inWebhooks) {
 		if t.Department != "" && t.DepBorn == r.Born {
 			if _, err := (DropDestination{Name: t.Name, By: c.By, Node: c.Node, At: c.At}).apply(d); err != nil {
 				return nil, err

@@ -92,7 +92,7 @@ func (d *delta) overseers(dep *departmentRecord) []owner {
 	if supervisors, _ := d.lookupAccounts(dep.public().Supervisors); len(supervisors) > 0 {
 		return supervisors
 	}
-	return d.holders(fax.MayAdminister)
+	return d.withRight(fax.MayAdminister)
 }
 
 // alert sends a message about access to an account's person. It is also mailed, whatever topics the

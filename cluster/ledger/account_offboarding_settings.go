@@ -101,7 +101,7 @@ func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *a
 }
 
 func (l *leaver) webhooks() (found []reference) {
-	for _, r := range all[destinationRecord](l.d, inDestinations) {
+	for _, r := range all[webhookRecord](l.d, inWebhooks) {
 		if !l.isName(r.Owner()) {
 			continue
 		}
@@ -111,7 +111,7 @@ func (l *leaver) webhooks() (found []reference) {
 				return err
 			}
 			r.By, r.Born = to.name(), to.Born
-			l.d.store(inDestinations, fax.Fold(r.Name), r)
+			l.d.store(inWebhooks, fax.Fold(r.Name), r)
 			return l.checkSuccessor(to, fax.MayAdminister, fax.RefWebhooks)
 		}})
 	}

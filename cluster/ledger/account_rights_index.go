@@ -8,9 +8,9 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
-// maxHolders limits the accounts that are notified of one event because of a right. They
+// maxNotified limits the accounts that are notified of one event because of a right. They
 // are chosen in name order.
-const maxHolders = 256
+const maxNotified = 256
 
 // indexedRights are the rights whose holders are notified of events that have no owner,
 // such as a received fax or a node joining or leaving.
@@ -78,7 +78,7 @@ func (d *delta) accountsUnder(prefixes []string) iter.Seq[string] {
 			}
 		}
 		for _, way := range prefixes {
-			p := &place{cursor: d.state.cursor(inHolders), prefix: way}
+			p := &place{cursor: d.state.cursor(inRightsIndex), prefix: way}
 			key, _ := p.cursor.Seek([]byte(way))
 			stand(p, key)
 		}
@@ -104,23 +104,23 @@ func (d *delta) accountsUnder(prefixes []string) iter.Seq[string] {
 	}
 }
 
-// holders returns the enabled accounts that hold a right. It ignores the delta's own changes to
+// withRight returns the enabled accounts that hold a right. It ignores the delta's own changes to
 // rights.
-func (d *delta) holders(right fax.Rights) (owners []owner) {
+func (d *delta) withRight(right fax.Rights) (owners []owner) {
 	for name := range d.accountsUnder(d.prefixesFor(right)) {
 		if r := load[accountRecord](d, inAccounts, name); r != nil && !r.Account.Disabled() {
 			owners = append(owners, r.owner())
 		}
-		if len(owners) == maxHolders {
+		if len(owners) == maxNotified {
 			break
 		}
 	}
 	return owners
 }
 
-// notifyHolders sends an event to the accounts that hold a right, except those in notified.
-func (d *delta) notifyHolders(right fax.Rights, notified []owner, e fax.Event) {
-	for _, o := range d.holders(right) {
+// notifyByRight sends an event to the accounts that hold a right, except those in notified.
+func (d *delta) notifyByRight(right fax.Rights, notified []owner, e fax.Event) {
+	for _, o := range d.withRight(right) {
 		is := false
 		for _, t := range notified {
 			is = is || t.is(o)
@@ -158,12 +158,12 @@ func (d *delta) indexAccountRights(account string) {
 	old, now := prefixesOf(&before), prefixesOf(&after)
 	for _, way := range old {
 		if !slices.Contains(now, way) {
-			d.delete(inHolders, way+account)
+			d.delete(inRightsIndex, way+account)
 		}
 	}
 	for _, way := range now {
 		if !slices.Contains(old, way) {
-			d.mark(inHolders, way+account)
+			d.mark(inRightsIndex, way+account)
 		}
 	}
 }
@@ -176,7 +176,7 @@ func buildRightsIndex(st state) error {
 			return damaged(inAccounts, string(k), err)
 		}
 		for _, way := range prefixesOf(&r) {
-			if err := st.put(inHolders, []byte(way+string(k)), []byte{}); err != nil {
+			if err := st.put(inRightsIndex, []byte(way+string(k)), []byte{}); err != nil {
 				return err
 			}
 		}

@@ -104,7 +104,7 @@ func TestEventsFollowRights(t *testing.T) {
 	o.told("seer", "received r1", "received r2")
 
 	// Open builds the index for a file that has none.
-	if err := l.update(func(st state) error { return st.Bolt().DeleteBucket([]byte(inHolders)) }); err != nil {
+	if err := l.update(func(st state) error { return st.Bolt().DeleteBucket([]byte(inRightsIndex)) }); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Close(); err != nil {
@@ -138,8 +138,8 @@ func TestMessageRefused(t *testing.T) {
 	}
 }
 
-// holders finds the accounts with a right by scanning all accounts.
-func holders(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
+// scanForRight finds the accounts with a right by scanning all accounts.
+func scanForRight(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 	accounts, err := l.Accounts()
 	if err != nil {
 		t.Fatal(err)
@@ -155,7 +155,7 @@ func holders(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 func watching(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 	if err := l.view(func(st state) error {
 		d := newDelta(st, 0)
-		for _, o := range d.holders(right) {
+		for _, o := range d.withRight(right) {
 			names = append(names, fax.Fold(o.Name))
 		}
 		return d.fault
@@ -229,7 +229,7 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 			}); !errors.Is(err, stop) {
 				rt.Fatal(err)
 			}
-			before := len(holders(rt, l, fax.MayAdminister))
+			before := len(scanForRight(rt, l, fax.MayAdminister))
 			results, err := l.ApplyBatch([]Entry{{index + 1, data}})
 			if err != nil {
 				rt.Fatal(err)
@@ -246,7 +246,7 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 				}
 			}
 			for _, right := range indexedRights {
-				if got, want := watching(rt, l, right), holders(rt, l, right); !slices.Equal(got, want) {
+				if got, want := watching(rt, l, right), scanForRight(rt, l, right); !slices.Equal(got, want) {
 					rt.Fatalf("after %#v %q have the right %v, and %q are told", c, want, right, got)
 				}
 			}
@@ -309,8 +309,8 @@ func TestIndexOfTheFirstRelease(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			return errors.Join(b.Put([]byte("any"), nil), st.put(inHolders, []byte(rightPrefix(fax.MayAdminister)+"chief"), nil),
-				st.put(inHolders, []byte(rightPrefix(fax.MayAdminister)+"clerk"), []byte{}))
+			return errors.Join(b.Put([]byte("any"), nil), st.put(inRightsIndex, []byte(rightPrefix(fax.MayAdminister)+"chief"), nil),
+				st.put(inRightsIndex, []byte(rightPrefix(fax.MayAdminister)+"clerk"), []byte{}))
 		}); err != nil {
 			t.Fatal(err)
 		}
@@ -320,7 +320,7 @@ func TestIndexOfTheFirstRelease(t *testing.T) {
 		l = openAt(t, l.path)
 		if err := l.view(func(st state) error {
 			d := newDelta(st, 0)
-			if w := d.holders(fax.MayAdminister); len(w) != 1 || w[0].Name != "chief" {
+			if w := d.withRight(fax.MayAdminister); len(w) != 1 || w[0].Name != "chief" {
 				t.Errorf("administrators: %v", w)
 			}
 			return d.fault

@@ -10,18 +10,18 @@ import (
 // for subscribers of fax.EventChanged, so older logs replay as before.
 type deletedResult struct {
 	Job      fax.DeletedJob `msgpack:"j"`
-	Webhooks []string       `msgpack:"w"` // see destinationRecord.identity
+	Webhooks []string       `msgpack:"w"` // see webhookRecord.identity
 }
 
-// identity distinguishes r from an earlier destination of the same name.
-func (r destinationRecord) identity() string { return Delivery{Destination: r.Destination}.Receiver() }
+// identity distinguishes r from an earlier webhook of the same name.
+func (r webhookRecord) identity() string { return Delivery{Destination: r.Destination}.Receiver() }
 
 // resultToKeep returns nil if no webhook follows j, which must still be stored.
 func (d *delta) resultToKeep(j *jobRecord) *deletedResult {
 	kept := &deletedResult{Job: fax.DeletedJob{State: j.State, Number: j.Number, Resent: j.Resent}}
 	e := fax.Event{Kind: fax.EventChanged, Fax: j.ID}
-	callback, _ := d.callbackDestination(j.Callback)
-	for _, r := range all[destinationRecord](d, inDestinations) {
+	callback, _ := d.callbackWebhook(j.Callback)
+	for _, r := range all[webhookRecord](d, inWebhooks) {
 		follows := r.Name == callback.Name || !r.Callbacks && r.covers(j.DepBorn) && d.ownerMayGet(r, e)
 		if follows && slices.Contains(r.Events, e.Kind) {
 			kept.Webhooks = append(kept.Webhooks, r.identity())
@@ -34,7 +34,7 @@ func (d *delta) resultToKeep(j *jobRecord) *deletedResult {
 }
 
 // resultFor returns the result of a deleted job if r follows it, or else nil. was may be nil.
-func (was *deletedRecord) resultFor(r destinationRecord) *fax.DeletedJob {
+func (was *deletedRecord) resultFor(r webhookRecord) *fax.DeletedJob {
 	if was == nil || was.Result == nil || !slices.Contains(was.Result.Webhooks, r.identity()) {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (d *delta) updateDeletedResult(id string, resent *fax.Resent, cause *jobRec
 	}
 	was.Result.Job.Resent = resent
 	d.store(inDeleted, refJob+id, was)
-	for _, r := range all[destinationRecord](d, inDestinations) {
+	for _, r := range all[webhookRecord](d, inWebhooks) {
 		if was.resultFor(r) != nil && slices.Contains(r.Events, fax.EventChanged) {
 			d.deliver(&r, changedEvent(id, fax.ChangedResend, cause.lastUpdate()))
 		}

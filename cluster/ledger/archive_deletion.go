@@ -83,7 +83,7 @@ func (c DeleteFax) erase(d *delta, hasAccess func(owner) bool) error {
 	d.uncount(at)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "delete", Object: c.ID, Detail: clip(told.was, maxDetail)})
 	told.Kind, told.Fax, told.Node, told.At, told.By = fax.EventDeleted, c.ID, c.Node, c.At, clip(who(c.By, c.Node), fax.MaxName)
-	d.notifyDestinations(told.Event, nil)
+	d.notifyWebhooks(told.Event, nil)
 	for _, o := range told.to {
 		if fax.Fold(o.Name) != fax.Fold(c.Account) {
 			d.notify(o, told.Event)

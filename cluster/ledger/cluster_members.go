@@ -68,10 +68,10 @@ func (c PutNode) apply(d *delta) (*fax.Job, error) {
 		Detail: fmt.Sprintf("peers %s, clients %s", n.PeerAddr, n.ClientAddr)})
 	switch {
 	case old == nil:
-		d.notifyHolders(fax.MayAdminister, nil, fax.Event{Kind: fax.EventJoined, Node: n.Name, At: c.Node.Joined,
+		d.notifyByRight(fax.MayAdminister, nil, fax.Event{Kind: fax.EventJoined, Node: n.Name, At: c.Node.Joined,
 			Text: fmt.Sprintf("it serves clients at %s", n.ClientAddr)})
 	case n.Leaving && !old.Leaving:
-		d.notifyHolders(fax.MayAdminister, nil, fax.Event{Kind: fax.EventLeaving, Node: n.Name, At: c.Node.Joined})
+		d.notifyByRight(fax.MayAdminister, nil, fax.Event{Kind: fax.EventLeaving, Node: n.Name, At: c.Node.Joined})
 	}
 	return nil, nil
 }
@@ -284,7 +284,7 @@ func (d *delta) revoke(n fax.Node, actor string, at fax.Millis, recovery uint64,
 	if recovery != 0 {
 		text = "given up by the recovery at " + actor
 	}
-	d.notifyHolders(fax.MayAdminister, nil, fax.Event{Kind: fax.EventLeft, Node: n.Name, At: at, Text: clip(text, fax.MaxReason)})
+	d.notifyByRight(fax.MayAdminister, nil, fax.Event{Kind: fax.EventLeft, Node: n.Name, At: at, Text: clip(text, fax.MaxReason)})
 	d.requestRotation()
 	d.voidTrust(at)
 	d.revokeTokensOf(n.Name, actor, at)

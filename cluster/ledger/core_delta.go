@@ -66,7 +66,7 @@ const (
 	inRetention bucket = "retention" // retentionRecord.key -> retentionRecord
 	inHolds     bucket = "holds"     // id of a fax or order -> fax.RetentionHold
 
-	inDestinations  bucket = "destinations"  // folded name -> destinationRecord
+	inWebhooks      bucket = "destinations"  // folded name -> webhookRecord
 	inDeliveries    bucket = "deliveries"    // lane, u64 -> pending fax.Delivery
 	inDelivered     bucket = "delivered"     // lane, u64 -> ended fax.Delivery
 	inDeliveryIndex bucket = "deliveryindex" // see byDeliveryID
@@ -78,7 +78,7 @@ const (
 	inDepartments bucket = "departments" // folded name -> departmentRecord
 	inMembers     bucket = "members"     // memberKey -> nothing: the departments of each account
 	inPastMembers bucket = "exmembers"   // owner prefix, u64 creation index of the department -> pastMembership
-	inHolders     bucket = "holders"     // rightPrefix or groupPrefix, folded name -> nothing: accounts by source of rights
+	inRightsIndex bucket = "holders"     // rightPrefix or groupPrefix, folded name -> nothing: accounts by source of rights
 	inBooks       bucket = "books"       // folded name of a shared address book -> fax.AddressBook
 
 	inExternal bucket = "external" // externalKey -> name of the account; directoryNodeKey -> nothing
@@ -119,10 +119,10 @@ const (
 var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
-	inGroups, inDepartments, inMembers, inPastMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
+	inGroups, inDepartments, inMembers, inPastMembers, inAPITokens, inTokenNames, inRightsIndex, inBooks, inExternal, inSignatures, inLeaves,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inLineProofs,
-	inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inFilingDestinations, inAlarms,
+	inWebhooks, inDeliveries, inDelivered, inDeliveryIndex, inFilingDestinations, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
 
 // Keys of the meta bucket.

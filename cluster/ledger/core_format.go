@@ -95,7 +95,7 @@ const earlierWatchers = "watchers"
 var newerIndexes = [...]struct {
 	in   bucket
 	fill func(state) error
-}{{inHolders, buildRightsIndex}, {inVisitorIndex, buildVisitorIndex}}
+}{{inRightsIndex, buildRightsIndex}, {inVisitorIndex, buildVisitorIndex}}
 
 // staleIndexes deletes outdated index buckets. It returns functions that rebuild the
 // missing indexes; call them after all buckets exist.

@@ -23,7 +23,7 @@ const keyKeyDigest = "keys1"
 // digestedBuckets are the buckets whose keys every release must agree on. Changing the list or
 // a key layout needs a new keyKeyDigest and a new field in position.Position.
 var digestedBuckets = []bucket{inAccounts, inGroups, inDepartments, inMembers, inAPITokens, inNodes, inSettings, inPolicy,
-	inBlocked, inPlan, inRoutes, inRouting, inDestinations, inBooks, inJobs, inQueue, inReceived, inDrawers, inComments, inDrafts, inHolds}
+	inBlocked, inPlan, inRoutes, inRouting, inWebhooks, inBooks, inJobs, inQueue, inReceived, inDrawers, inComments, inDrafts, inHolds}
 
 // keyDigest is the XOR of the hashes of a set of keys. The zero value is the empty set.
 type keyDigest [sha256.Size]byte

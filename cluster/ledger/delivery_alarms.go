@@ -12,7 +12,7 @@ import (
 // Commands for alarms.
 type (
 	// SetAlarm reports that a fault exists or, if Text is "", that it has ended. Administrators
-	// and destinations are notified when an alarm starts, reopens or ends; a new text for an
+	// and webhooks are notified when an alarm starts, reopens or ends; a new text for an
 	// active alarm is only stored. The command is idempotent and is never rejected.
 	SetAlarm struct {
 		Source fax.AlarmSource `msgpack:"s"`
@@ -106,8 +106,8 @@ func alarmEvent(a fax.Alarm, node string) fax.Event {
 }
 
 func (d *delta) announceAlarm(e fax.Event) {
-	d.notifyHolders(fax.MayAdminister, nil, e)
-	d.notifyDestinations(e, nil)
+	d.notifyByRight(fax.MayAdminister, nil, e)
+	d.notifyWebhooks(e, nil)
 	d.record(fax.Activity{At: e.At, Who: e.Node, Node: e.Node, What: string(e.Kind), Object: e.Alarm.ID, Detail: clip(e.Text, maxDetail)})
 }
 
@@ -153,7 +153,7 @@ func (l *Ledger) ActiveAlarms() (alarms []fax.Alarm, err error) {
 // MailsAlarms reports whether some administrator gets alarms by mail.
 func (l *Ledger) MailsAlarms() (bool, error) {
 	return query(l.view, func(d *delta) bool {
-		return slices.ContainsFunc(d.holders(fax.MayAdminister), func(o owner) bool {
+		return slices.ContainsFunc(d.withRight(fax.MayAdminister), func(o owner) bool {
 			m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(o.Name))
 			return m != nil && slices.Contains(m.Notify, fax.MailAlarms)
 		})

@@ -75,7 +75,7 @@ func (c SettleDelivery) apply(d *delta) (*fax.Job, error) {
 		c.Text = d.noteAttempt(s.Delivery, c.Outcome)
 		d.endDelivery(s.Delivery, c.Outcome)
 	case s == nil || s.Repeats != c.Repeats || s.Ended != 0:
-	case s.destination() != "":
+	case s.webhook() != "":
 		d.noteEvent(s, c.Outcome)
 	case s.Node != c.Node && !succeeded: // the node that took over makes its own attempts
 	case c.Next != 0:
@@ -95,7 +95,7 @@ func (c MoveDeliveries) apply(d *delta) (*fax.Job, error) {
 	}
 	for _, id := range c.IDs[:min(len(c.IDs), MaxMoved)] {
 		s := d.indexedDelivery(id)
-		if s == nil || s.Ended != 0 || s.destination() != "" || s.Node != c.From || s.Target.Node != "" {
+		if s == nil || s.Ended != 0 || s.webhook() != "" || s.Node != c.From || s.Target.Node != "" {
 			continue
 		}
 		d.takeDelivery(s)
@@ -121,7 +121,7 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 			return nil, err
 		}
 	}
-	e, destination := s.Delivery, s.destination()
+	e, webhook := s.Delivery, s.webhook()
 	what, from := "repeat-delivery", d.targetOf(s)
 	e.Target = from
 	if !c.To.IsZero() {
@@ -129,8 +129,8 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 			return nil, err
 		}
 		what, e.Target, e.Node = "redirect-delivery", c.To, cmp.Or(c.To.Node, e.Event.Node)
-		if destination != "" {
-			destination = c.To.Address
+		if webhook != "" {
+			webhook = c.To.Address
 		}
 	}
 	e.Requeued, e.Tries, e.Next, e.Ended, e.Failed, e.Cancelled, e.Text = c.At, 0, 0, 0, false, false, ""
@@ -139,11 +139,11 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 	} else {
 		d.takeDelivery(s)
 		e.Repeats, e.TakenFrom = e.Repeats+1, ""
-		if destination != "" || !d.has(inNodes, e.Node) {
+		if webhook != "" || !d.has(inNodes, e.Node) {
 			e.Node = ""
 		}
-		if destination != "" {
-			d.putDelivery(inDeliveries, deliveryKey(destination, d.nextDelivery()|afterTests), e)
+		if webhook != "" {
+			d.putDelivery(inDeliveries, deliveryKey(webhook, d.nextDelivery()|afterTests), e)
 		} else {
 			d.queueDelivery(e)
 		}
@@ -158,8 +158,8 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 
 // targetOf returns the target of a delivery, which older records do not include.
 func (d *delta) targetOf(s *storedDelivery) fax.Target {
-	if name := s.destination(); name != "" {
-		if r := load[destinationRecord](d, inDestinations, name); r != nil {
+	if name := s.webhook(); name != "" {
+		if r := load[webhookRecord](d, inWebhooks, name); r != nil {
 			return r.target()
 		}
 	}
@@ -171,8 +171,8 @@ func (d *delta) checkRedirect(s *storedDelivery, to fax.Target) error {
 	if err := to.Check(); err != nil {
 		return err
 	}
-	if s.destination() != "" {
-		r, err := d.destination(to.Address)
+	if s.webhook() != "" {
+		r, err := d.webhook(to.Address)
 		if err != nil || r.Kind != to.Kind {
 			return fax.Errorf(fax.Invalid, "delivery %s is an event for %s; it can be redirected only to another existing %s", s.ID, d.targetOf(s), d.targetOf(s).Kind)
 		}
@@ -201,7 +201,7 @@ func (c CancelDelivery) apply(d *delta) (*fax.Job, error) {
 	resting := s.Text == reasonWithFax && s.Next > c.At+attemptMargin // a refused paper, whose next attempt has not begun
 	d.takeDelivery(s)
 	s.Next, s.Ended, s.Failed, s.Cancelled = 0, max(c.At, 1), true, true
-	if name := s.destination(); name != "" {
+	if name := s.webhook(); name != "" {
 		d.retainEvent(name, s.Delivery)
 	} else {
 		d.retainDelivery(s.Delivery)
@@ -228,11 +228,11 @@ func (MergeQueues) apply(d *delta) (*fax.Job, error) {
 func (d *delta) merged() bool { return d.has(inMeta, keyMerged) }
 
 // NeedsMerge reports whether the migration command [MergeQueues] is due: it has not been
-// applied, and the cluster has pending print jobs or event destinations.
+// applied, and the cluster has pending print jobs or webhooks.
 func (l *Ledger) NeedsMerge() (needed bool, err error) {
 	err = l.view(func(st state) error {
 		d := newDelta(st, 0)
-		needed = !d.merged() && d.size(inPrints, "")+d.size(inDestinations, "") > 0
+		needed = !d.merged() && d.size(inPrints, "")+d.size(inWebhooks, "") > 0
 		return nil
 	})
 	return needed, err

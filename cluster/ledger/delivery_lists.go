@@ -17,11 +17,10 @@ const maxOverscan = 10
 const nodeWindow = 200
 
 // Deliveries returns the pending deliveries to attempt next. First come the oldest ones
-// assigned to node, or the unassigned ones if node is "". Then come the oldest events for each
-// destination, such as a webhook.
+// assigned to node, or the unassigned ones if node is "". Then come the oldest events for each webhook.
 //
-// limit is the number of events per destination. Events of a fax that awaits a retry do not
-// count toward it, so that the fax cannot block others, but the total per destination never
+// limit is the number of events per webhook. Events of a fax that awaits a retry do not
+// count toward it, so that the fax cannot block others, but the total per webhook never
 // exceeds maxOverscan*limit.
 func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error) {
 	err = l.view(func(st state) error {
@@ -36,7 +35,7 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 		for _, lane := range d.lanes(lanesOf(node)) {
 			found = append(found, d.readLane(lane, nodeWindow)...)
 		}
-		for _, r := range d.activeDestinations() {
+		for _, r := range d.activeWebhooks() {
 			found = append(found, d.addressAll(r, d.readLane(deliveriesOf(r.Name), limit))...)
 		}
 		return d.fault
@@ -45,21 +44,21 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 }
 
 // IslandEvents returns the events that this node raised without quorum and that are still to be
-// delivered to destinations, such as webhooks. limit applies as in [Ledger.Deliveries].
+// delivered to webhooks. limit applies as in [Ledger.Deliveries].
 func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
 	err = inspect(l.view, func(d *delta) {
-		for _, r := range d.activeDestinations() {
+		for _, r := range d.activeWebhooks() {
 			found = append(found, d.addressAll(r, d.readFrom(deliveriesOf(r.Name), afterTests|onIsland, limit))...)
 		}
 	})
 	return found, err
 }
 
-// IsCurrent reports whether an event for a destination is still pending, with the address and secrets that it
+// IsCurrent reports whether an event for a webhook is still pending, with the address and secrets that it
 // was listed with. It returns false if the ledger cannot be read.
 func (l *Ledger) IsCurrent(event Delivery) bool {
 	current, err := query(l.view, func(d *delta) bool {
-		return slices.ContainsFunc(d.activeDestinations(), func(r destinationRecord) bool {
+		return slices.ContainsFunc(d.activeWebhooks(), func(r webhookRecord) bool {
 			now := r.address(event)
 			return now.Receiver() == event.Receiver() && now.Secret == event.Secret && slices.Equal(now.SealedHeader, event.SealedHeader) &&
 				r.Address == event.Destination.Address && r.CA == event.Destination.CA &&
@@ -122,18 +121,18 @@ func (d *delta) readFrom(lane string, first uint64, limit int) (found []Delivery
 	return found
 }
 
-// DeliveriesTo returns a destination's recently ended deliveries and at most limit given-up ones, followed by at most limit
-// pending ones. The error is NotFound for an unknown destination.
-func (l *Ledger) DeliveriesTo(destination string, limit int) (found []fax.Delivery, err error) {
+// DeliveriesTo returns a webhook's recently ended deliveries and at most limit given-up ones, followed by at most limit
+// pending ones. The error is NotFound for an unknown webhook.
+func (l *Ledger) DeliveriesTo(webhook string, limit int) (found []fax.Delivery, err error) {
 	err = l.view(func(st state) error {
-		if !st.has(inDestinations, fax.Fold(destination)) {
-			return errNotFound("destination", destination)
+		if !st.has(inWebhooks, fax.Fold(webhook)) {
+			return errNotFound("destination", webhook)
 		}
-		ended, err := scan[fax.Delivery](st, inDelivered, historyLane(destination), 0)
+		ended, err := scan[fax.Delivery](st, inDelivered, historyLane(webhook), 0)
 		if err != nil {
 			return err
 		}
-		givenUp, err := scan[fax.Delivery](st, inDelivered, givenUpLane(destination), limit)
+		givenUp, err := scan[fax.Delivery](st, inDelivered, givenUpLane(webhook), limit)
 		if err != nil {
 			return err
 		}
@@ -141,7 +140,7 @@ func (l *Ledger) DeliveriesTo(destination string, limit int) (found []fax.Delive
 			ended = append(ended, givenUp...)
 			slices.SortStableFunc(ended, func(a, b fax.Delivery) int { return cmp.Compare(a.Ended, b.Ended) })
 		}
-		waiting, err := scan[fax.Delivery](st, inDeliveries, deliveriesOf(destination), limit)
+		waiting, err := scan[fax.Delivery](st, inDeliveries, deliveriesOf(webhook), limit)
 		found = slices.Concat(ended, waiting)
 		return err
 	})
@@ -185,8 +184,7 @@ func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []f
 }
 
 // Undelivered returns the failed deliveries that no administrator has repeated or cancelled,
-// and the oldest pending delivery in each of the nodes' queues. It omits events for configured
-// destinations, such as webhooks.
+// and the oldest pending delivery in each of the nodes' queues. It omits events for webhooks.
 func (l *Ledger) Undelivered() (found []fax.Delivery, err error) {
 	err = l.view(func(st state) error {
 		d := newDelta(st, 0)

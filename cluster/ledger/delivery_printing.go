@@ -83,7 +83,7 @@ func (d *delta) recordPrint(p Print, failed bool, text string, at fax.Millis) {
 		}
 	}
 	if !told {
-		d.notifyHolders(fax.MayAdminister, nil, e)
+		d.notifyByRight(fax.MayAdminister, nil, e)
 	}
 }
 

@@ -14,30 +14,30 @@ import (
 // The delivery queue is the bucket inDeliveries. Each key is a lane followed by a sequence number.
 // A lane holds the deliveries for one receiver, in order:
 //
-//	destination name, 0                  events for a destination, which the leader delivers
+//	webhook name, 0                      events for a webhook, which the leader delivers
 //	nodeLanes, node, 0, kind, 0, address, 0   all others; node is "" while none is responsible
 //
-// Ended deliveries move to inDelivered: to their destination's lane or givenUpLane, or to doneLane, failedLane or returnedLane.
-// No destination's name starts with a control character, so the prefixes cannot collide.
+// Ended deliveries move to inDelivered: to their webhook's lane or givenUpLane, or to doneLane, failedLane or returnedLane.
+// No webhook's name starts with a control character, so the prefixes cannot collide.
 const (
-	nodeLanes        = "\x01"
-	doneLane         = "\x01done\x00"
-	failedLane       = "\x01failed\x00"
-	returnedLane     = "\x01returned\x00" // failed filings
-	destinationLanes = "\x02"             // sorts before every destination's lane and after all others
+	nodeLanes    = "\x01"
+	doneLane     = "\x01done\x00"
+	failedLane   = "\x01failed\x00"
+	returnedLane = "\x01returned\x00" // failed filings
+	webhookLanes = "\x02"             // sorts before every webhook's lane and after all others
 )
 
-// Number of ended deliveries retained. Each destination retains failedKept events of its own.
+// Number of ended deliveries retained. Each webhook retains failedKept events of its own.
 const (
 	doneKept   = 1000
 	failedKept = 10_000
 )
 
 // Key prefixes in inDeliveryIndex. Only deliveries that have a Target are indexed; events that
-// were queued for a destination before MergeQueues have none.
+// were queued for a webhook before MergeQueues have none.
 const (
 	byDeliveryID  = "i" // id -> deliveryPlace
-	byDeliveryFax = "f" // fax id, 0, id -> nothing; not for destinations
+	byDeliveryFax = "f" // fax id, 0, id -> nothing; not for webhooks
 )
 
 // deliveryPlace is the bucket and key of a stored delivery.
@@ -53,8 +53,8 @@ type storedDelivery struct {
 	key string
 }
 
-// destination returns the folded name of the delivery's destination, or "" if it has none.
-func (s storedDelivery) destination() string {
+// webhook returns the folded name of the delivery's webhook, or "" if it has none.
+func (s storedDelivery) webhook() string {
 	if strings.HasPrefix(s.key, nodeLanes) {
 		return ""
 	}
@@ -105,14 +105,14 @@ func (d *delta) indexedDelivery(id string) *storedDelivery {
 }
 
 // delivery returns the delivery with the given id. If the index lacks the id, it scans the
-// pending and ended deliveries of all destinations.
+// pending and ended deliveries of all webhooks.
 func (d *delta) delivery(id string) (*storedDelivery, error) {
 	if s := d.indexedDelivery(id); s != nil {
 		return s, nil
 	}
 	for _, in := range []bucket{inDelivered, inDeliveries} {
 		c := d.state.cursor(in)
-		for k, v := c.Seek([]byte(destinationLanes)); k != nil; k, v = c.Next() {
+		for k, v := c.Seek([]byte(webhookLanes)); k != nil; k, v = c.Next() {
 			if !bytes.Contains(v, []byte(id)) {
 				continue
 			}
@@ -177,7 +177,7 @@ func (d *delta) enqueueReceived(f *receivedRecord, targets []fax.Target) {
 }
 
 // endDelivery stores the final outcome of e and adds it to the activity record. e must not be
-// queued, and must not be an event for a configured destination (see noteEvent).
+// queued, and must not be an event for a webhook (see noteEvent).
 func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 	e.Tries, e.Next, e.Ended, e.Failed, e.Text = o.Tries, 0, max(o.At, 1), o.Failed, clip(o.Text, fax.MaxReason)
 	d.retainDelivery(e)
@@ -210,7 +210,7 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 }
 
 // retainDelivery adds e to the history of failed or of other ended deliveries, dropping the
-// oldest entry if that history is full. Events for configured destinations use retainEvent
+// oldest entry if that history is full. Events for webhooks use retainEvent
 // instead.
 func (d *delta) retainDelivery(e fax.Delivery) {
 	failed := e.State() == fax.DeliveryFailed
@@ -237,8 +237,7 @@ func (d *delta) retainIn(lane string, kept uint64, e fax.Delivery) {
 	}
 }
 
-// dropDeliveries deletes the deliveries of a fax, except its events for configured
-// destinations, such as webhooks.
+// dropDeliveries deletes the deliveries of a fax, except its events for webhooks.
 func (d *delta) dropDeliveries(faxID string) {
 	prefix := byDeliveryFax + faxID + "\x00"
 	for _, key := range d.keys(inDeliveryIndex, prefix) {

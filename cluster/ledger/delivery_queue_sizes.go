@@ -28,7 +28,7 @@ func (l *Ledger) LongestDue(now time.Time) (time.Duration, error) {
 	}
 }
 
-// DestinationQueue describes the pending deliveries of a destination.
+// DestinationQueue describes the pending deliveries of a webhook.
 type DestinationQueue struct {
 	fax.Destination
 	Oldest *fax.Delivery // the oldest pending delivery other than a test; nil if there is none
@@ -43,7 +43,7 @@ func (q DestinationQueue) Age(now time.Time) time.Duration {
 	return max(now.Sub(q.Oldest.Since().Time()), 0)
 }
 
-// DestinationQueues returns the queue of every destination, sorted by name.
+// DestinationQueues returns the queue of every webhook, sorted by name.
 func (l *Ledger) DestinationQueues() (queues []DestinationQueue, err error) {
 	destinations, err := l.Destinations()
 	if err != nil {
@@ -67,7 +67,7 @@ func (l *Ledger) DestinationQueues() (queues []DestinationQueue, err error) {
 	return queues, nil
 }
 
-// DeliveryCounts returns the numbers of pending and of failed deliveries by kind, without the events for destinations.
+// DeliveryCounts returns the numbers of pending and of failed deliveries by kind, without the events for webhooks.
 func (l *Ledger) DeliveryCounts() (pending, failed map[string]int, err error) {
 	pending, failed = map[string]int{}, map[string]int{}
 	err = l.view(func(st state) error {

@@ -12,16 +12,16 @@ const KindPrinter = fax.KindPrinter
 
 // Delivery is a pending entry of the delivery queue, with what a node needs to attempt it.
 type Delivery struct {
-	Kind  string       // the kind of the target or destination
+	Kind  string       // the kind of the target or webhook
 	Event fax.Delivery // zero for a print queued before MergeQueues
 	Print Print        // for a printer
 
-	Destination  fax.Destination // for an event that a destination subscribes to
+	Destination  fax.Destination // for an event that a webhook subscribes to
 	Secret       string
 	OldSecret    string // also signs the event, until OldUntil
 	OldUntil     fax.Millis
 	SealedHeader []byte // see PutDestination
-	Hidden       bool   // the destination's owner or department has lost the fax, so the event must not describe it
+	Hidden       bool   // the webhook's owner or department has lost the fax, so the event must not describe it
 	Deleted      *fax.DeletedJob
 	number       uint64
 }
@@ -44,8 +44,7 @@ type Outcome struct {
 
 func (o Outcome) hasFilingDetails() bool { return o.Refused || o.Unsure || o.Warning != "" }
 
-// Target returns where the delivery goes. If it goes to a configured destination, such as a
-// webhook, the result holds the destination's address rather than its name.
+// Target returns where the delivery goes. For a webhook, the result holds the address rather than the name.
 func (d Delivery) Target() fax.Target {
 	switch {
 	case d.Destination.Name != "":
@@ -58,8 +57,8 @@ func (d Delivery) Target() fax.Target {
 
 func (d Delivery) unmergedPrint() bool { return d.Kind == KindPrinter && d.Event.ID == "" }
 
-// Receiver returns a key that identifies the delivery's target or destination. A receiver
-// handles one delivery at a time. A destination that is removed and added again gets a new
+// Receiver returns a key that identifies the delivery's target or webhook. A receiver
+// handles one delivery at a time. A webhook that is removed and added again gets a new
 // key, so that state about its old address is discarded.
 func (d Delivery) Receiver() string {
 	if d.Destination.Name == "" {
@@ -68,7 +67,7 @@ func (d Delivery) Receiver() string {
 	return d.Kind + "\x00" + fax.Fold(d.Destination.Name) + "\x00" + number64(uint64(d.Destination.At))
 }
 
-// To returns the name of the destination, or else the target's address.
+// To returns the name of the webhook, or else the target's address.
 func (d Delivery) To() string {
 	if d.Destination.Name != "" {
 		return d.Destination.Name
@@ -125,8 +124,8 @@ func (d Delivery) Noted(o Outcome) Command {
 	return Printed{Node: d.Print.Node, Fax: d.Print.Fax, Department: d.Print.Department, Failed: o.Failed, Text: o.Text, At: o.At}
 }
 
-// NoteDelivery records the outcome of an attempt to notify a destination. It does nothing
-// if the delivery has ended or its destination was removed.
+// NoteDelivery records the outcome of an attempt to notify a webhook. It does nothing
+// if the delivery has ended or its webhook was removed.
 type NoteDelivery struct {
 	Destination string `msgpack:"n"`
 	Number      uint64 `msgpack:"i"`
@@ -134,7 +133,7 @@ type NoteDelivery struct {
 }
 
 const (
-	// DeliveriesKept is the number of ended deliveries retained per destination.
+	// DeliveriesKept is the number of ended deliveries retained per webhook.
 	DeliveriesKept = 100
 	// Administrators are alerted when a delivery has been failing for alertAfter, at most
 	// once per alertInterval.
@@ -149,27 +148,27 @@ func (c NoteDelivery) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// historyLane and givenUpLane divide a destination's keys in inDelivered. The zero is the first byte of a sequence number.
-func historyLane(destination string) string { return deliveriesOf(destination) + "\x00" }
-func givenUpLane(destination string) string { return deliveriesOf(destination) + "failed" }
+// historyLane and givenUpLane divide a webhook's keys in inDelivered. The zero is the first byte of a sequence number.
+func historyLane(webhook string) string { return deliveriesOf(webhook) + "\x00" }
+func givenUpLane(webhook string) string { return deliveriesOf(webhook) + "failed" }
 
-// retainEvent adds an ended delivery to a destination's history, which keeps the newest
+// retainEvent adds an ended delivery to a webhook's history, which keeps the newest
 // DeliveriesKept entries. An event that was given up stays until an administrator repeats or cancels it.
-func (d *delta) retainEvent(destination string, e fax.Delivery) {
+func (d *delta) retainEvent(webhook string, e fax.Delivery) {
 	if e.State() == fax.DeliveryFailed && e.Event.Kind != fax.EventTest && d.usesRevision8() {
-		d.retainIn(givenUpLane(destination), failedKept, e)
+		d.retainIn(givenUpLane(webhook), failedKept, e)
 		return
 	}
-	d.putDelivery(inDelivered, deliveryKey(destination, d.nextDelivery()), e)
-	ended := d.keys(inDelivered, historyLane(destination))
+	d.putDelivery(inDelivered, deliveryKey(webhook, d.nextDelivery()), e)
+	ended := d.keys(inDelivered, historyLane(webhook))
 	for _, old := range ended[:max(len(ended)-DeliveriesKept, 0)] {
 		d.takeDelivery(d.deliveryAt(inDelivered, old))
 	}
 }
 
-// noteEvent stores the outcome of an attempt to deliver an event to its destination.
+// noteEvent stores the outcome of an attempt to deliver an event to its webhook.
 func (d *delta) noteEvent(e *storedDelivery, c Outcome) {
-	r := load[destinationRecord](d, inDestinations, e.destination())
+	r := load[webhookRecord](d, inWebhooks, e.webhook())
 	if r == nil {
 		return
 	}
@@ -189,8 +188,8 @@ func (d *delta) noteEvent(e *storedDelivery, c Outcome) {
 	failing := c.Failed || c.Next != 0 && c.At-e.Since() >= alertAfter
 	if failing && (r.Complained == 0 || c.At-r.Complained >= alertInterval) && !test {
 		r.Complained = c.At
-		d.store(inDestinations, fax.Fold(r.Name), r)
-		d.notifyHolders(fax.MayAdminister, nil, fax.Event{Kind: fax.EventUndelivered, Node: c.Node, At: c.At,
+		d.store(inWebhooks, fax.Fold(r.Name), r)
+		d.notifyByRight(fax.MayAdminister, nil, fax.Event{Kind: fax.EventUndelivered, Node: c.Node, At: c.At,
 			Text: clip(r.Kind+" "+r.Name+": "+e.Text, fax.MaxReason)})
 	}
 }

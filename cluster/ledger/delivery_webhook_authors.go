@@ -6,15 +6,15 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// A destination gets the events of every fax by the right of the administrator who added it. That
+// A webhook gets the events of every fax by the right of the administrator who added it. That
 // right is checked for each delivery. While it is missing the events stay queued, so that a
 // successor loses none.
 //
-// A destination may instead belong to an application. It then gets only the events of the faxes that this
+// A webhook may instead belong to an application. It then gets only the events of the faxes that this
 // account sees, and alarms only with the right to audit.
 
-// suspended reports whether the author of a destination is no longer an enabled administrator or application.
-func (d *delta) suspended(r destinationRecord) bool {
+// suspended reports whether the author of a webhook is no longer an enabled administrator or application.
+func (d *delta) suspended(r webhookRecord) bool {
 	if r.Owner() == "" {
 		return false
 	}
@@ -25,9 +25,9 @@ func (d *delta) suspended(r destinationRecord) bool {
 	return a.Account.Disabled() || !a.Account.Program && !d.rights(a).Has(fax.MayAdminister)
 }
 
-// owningProgram returns the application's account whose sight limits a destination, or nil. Callbacks need no
+// owningProgram returns the application's account whose sight limits a webhook, or nil. Callbacks need no
 // limit, because the sender of each fax asks for them.
-func (d *delta) owningProgram(r destinationRecord) *accountRecord {
+func (d *delta) owningProgram(r webhookRecord) *accountRecord {
 	if r.Born == 0 || r.Callbacks {
 		return nil
 	}
@@ -53,8 +53,8 @@ func (d *delta) programSaw(a *accountRecord, id string) bool {
 	return d.before().programSees(a, id)
 }
 
-// ownerMayGet reports whether the owner of a destination may get an event.
-func (d *delta) ownerMayGet(r destinationRecord, e fax.Event) bool {
+// ownerMayGet reports whether the owner of a webhook may get an event.
+func (d *delta) ownerMayGet(r webhookRecord, e fax.Event) bool {
 	a := d.owningProgram(r)
 	switch {
 	case a == nil:
@@ -67,8 +67,8 @@ func (d *delta) ownerMayGet(r destinationRecord, e fax.Event) bool {
 	return d.programSees(a, e.Fax) && (e.AnswerTo == "" || d.programSees(a, e.AnswerTo))
 }
 
-// addressAll returns queued events with the details of their destination.
-func (d *delta) addressAll(r destinationRecord, events []Delivery) []Delivery {
+// addressAll returns queued events with the details of their webhook.
+func (d *delta) addressAll(r webhookRecord, events []Delivery) []Delivery {
 	a := d.owningProgram(r)
 	for i, one := range events {
 		one.Hidden = a != nil && !d.programSees(a, one.Fax()) || r.Department != "" && !r.covers(d.departmentsOfFax(one.Fax()))
@@ -82,9 +82,9 @@ func (d *delta) addressAll(r destinationRecord, events []Delivery) []Delivery {
 	return events
 }
 
-// dropWebhooksOfProgram removes the destinations of an application that is being deleted. Nothing would limit them.
+// dropWebhooksOfProgram removes the webhooks of an application that is being deleted. Nothing would limit them.
 func (d *delta) dropWebhooksOfProgram(a *accountRecord, s stamp) error {
-	for _, r := range all[destinationRecord](d, inDestinations) {
+	for _, r := range all[webhookRecord](d, inWebhooks) {
 		if a.Account.Program && r.Born == a.Born {
 			if _, err := (DropDestination{Name: r.Name, By: s.by, Node: s.node, At: s.at}).apply(d); err != nil {
 				return err
@@ -94,10 +94,10 @@ func (d *delta) dropWebhooksOfProgram(a *accountRecord, s stamp) error {
 	return nil
 }
 
-// WebhooksOfProgram returns the names of the destinations that belong to the named application.
+// WebhooksOfProgram returns the names of the webhooks that belong to the named application.
 func (l *Ledger) WebhooksOfProgram(account string) ([]string, error) {
 	return query(l.view, func(d *delta) (names []string) {
-		for _, r := range all[destinationRecord](d, inDestinations) {
+		for _, r := range all[webhookRecord](d, inWebhooks) {
 			if d.owningProgram(r) != nil && fax.Fold(r.Owner()) == fax.Fold(account) {
 				names = append(names, r.Name)
 			}
@@ -106,16 +106,16 @@ func (l *Ledger) WebhooksOfProgram(account string) ([]string, error) {
 	})
 }
 
-// activeDestinations returns the destinations that are not suspended.
-func (d *delta) activeDestinations() []destinationRecord {
-	return slices.DeleteFunc(all[destinationRecord](d, inDestinations), d.suspended)
+// activeWebhooks returns the webhooks that are not suspended.
+func (d *delta) activeWebhooks() []webhookRecord {
+	return slices.DeleteFunc(all[webhookRecord](d, inWebhooks), d.suspended)
 }
 
-// OrphanedDestinations returns the suspended destinations, such as webhooks: those whose account is
+// OrphanedDestinations returns the suspended webhooks: those whose account is
 // disabled, removed or no longer an administrator.
 func (l *Ledger) OrphanedDestinations() (orphans []fax.Destination, err error) {
 	err = inspect(l.view, func(d *delta) {
-		for _, r := range all[destinationRecord](d, inDestinations) {
+		for _, r := range all[webhookRecord](d, inWebhooks) {
 			if d.suspended(r) {
 				r.By, r.Program = r.Owner(), d.owningProgram(r) != nil
 				orphans = append(orphans, r.Destination)

@@ -7,16 +7,16 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// maxFormerAddresses limits destinationRecord.FormerAddresses.
+// maxFormerAddresses limits webhookRecord.FormerAddresses.
 const maxFormerAddresses = 8
 
-// EditDestination changes a destination, which keeps its secret and its deliveries. Nil fields keep their values.
+// EditDestination changes a webhook, which keeps its secret and its deliveries. Nil fields keep their values.
 type EditDestination struct {
 	Name   string          `msgpack:"n"`
 	Events []fax.EventKind `msgpack:"e,omitempty"`
 	Owner  *string         `msgpack:"o,omitempty"`
 	CA     *string         `msgpack:"c,omitempty"`
-	// To replaces From. The command fails with Conflict if the destination no longer has From.
+	// To replaces From. The command fails with Conflict if the webhook no longer has From.
 	From Endpoint   `msgpack:"f"`
 	To   Endpoint   `msgpack:"g"`
 	By   string     `msgpack:"b"`
@@ -24,21 +24,21 @@ type EditDestination struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-// Endpoint is the address of a destination, with the header that is encrypted for it.
+// Endpoint is the address of a webhook, with the header that is encrypted for it.
 type Endpoint struct {
 	Address      string `msgpack:"a"`
 	HeaderName   string `msgpack:"h,omitempty"`
 	SealedHeader []byte `msgpack:"s,omitempty"`
 }
 
-// EndpointOf returns the endpoint of a destination, or a NotFound error.
+// EndpointOf returns the endpoint of a webhook, or a NotFound error.
 func (l *Ledger) EndpointOf(name string) (Endpoint, error) {
-	r, err := read[destinationRecord](l, inDestinations, fax.Fold(name), "destination", name)
+	r, err := read[webhookRecord](l, inWebhooks, fax.Fold(name), "destination", name)
 	return Endpoint{r.Address, r.HeaderName, r.SealedHeader}, err
 }
 
 func (c EditDestination) apply(d *delta) (*fax.Job, error) {
-	r, err := d.destination(c.Name)
+	r, err := d.webhook(c.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (c EditDestination) apply(d *delta) (*fax.Job, error) {
 	if c.CA != nil {
 		r.CA = *c.CA
 	}
-	d.store(inDestinations, fax.Fold(r.Name), *r)
+	d.store(inWebhooks, fax.Fold(r.Name), *r)
 	detail := r.recordedAddress() + ": " + eventList(r.Events) + "; " + r.Owner()
 	if r.HeaderName != "" {
 		detail += "; " + r.HeaderName

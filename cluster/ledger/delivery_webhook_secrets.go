@@ -7,9 +7,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// RotateSecret replaces the secret of a destination. Deliveries are also signed with the
+// RotateSecret replaces the secret of a webhook. Deliveries are also signed with the
 // replaced secret until the time Until. Nodes that support this command also support callback
-// destinations, and the labels, sender ID and callback URL of a job.
+// webhooks, and the labels, sender ID and callback URL of a job.
 type RotateSecret struct {
 	Name   string     `msgpack:"n"`
 	Secret string     `msgpack:"s"`
@@ -20,7 +20,7 @@ type RotateSecret struct {
 }
 
 func (c RotateSecret) apply(d *delta) (*fax.Job, error) {
-	r, err := d.destination(c.Name)
+	r, err := d.webhook(c.Name)
 	switch {
 	case err != nil:
 		return nil, err
@@ -30,12 +30,12 @@ func (c RotateSecret) apply(d *delta) (*fax.Job, error) {
 		return nil, nil
 	}
 	r.Secret, r.OldSecret, r.OldUntil = c.Secret, r.Secret, c.Until
-	d.store(inDestinations, fax.Fold(r.Name), *r)
+	d.store(inWebhooks, fax.Fold(r.Name), *r)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "rotate-" + r.Kind, Object: r.Name})
 	return nil, nil
 }
 
-// SetDestinationHeader replaces the authorization header of a destination, or removes it if
+// SetDestinationHeader replaces the authorization header of a webhook, or removes it if
 // HeaderName is empty. Pending deliveries get the new header.
 type SetDestinationHeader struct {
 	Name         string     `msgpack:"n"`
@@ -48,7 +48,7 @@ type SetDestinationHeader struct {
 }
 
 func (c SetDestinationHeader) apply(d *delta) (*fax.Job, error) {
-	r, err := d.destination(c.Name)
+	r, err := d.webhook(c.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (c SetDestinationHeader) apply(d *delta) (*fax.Job, error) {
 		return nil, errNotFound("destination", c.Name)
 	}
 	r.HeaderName, r.SealedHeader = c.HeaderName, c.SealedHeader
-	d.store(inDestinations, fax.Fold(r.Name), *r)
+	d.store(inWebhooks, fax.Fold(r.Name), *r)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "set-webhook-header", Object: r.Name, Detail: cmp.Or(c.HeaderName, "removed")})
 	return nil, nil
 }
@@ -66,22 +66,22 @@ func (c SetDestinationHeader) apply(d *delta) (*fax.Job, error) {
 func SealedFor(t fax.Destination) string { return t.Kind + "\x00" + t.Address + "\x00" + t.HeaderName }
 
 // notifyCallback queues a job's event for delivery to the job's callback URL. It does nothing
-// unless a configured destination allows that URL, or did before it moved, and subscribes to the event.
+// unless a webhook allows that URL, or did before it moved, and subscribes to the event.
 func (d *delta) notifyCallback(url string, e fax.Event) {
 	if url == "" || d.tentative != 0 && !d.merged() {
 		return
 	}
-	if to, ok := d.callbackDestination(url); ok && slices.Contains(to.Events, e.Kind) {
-		if r, err := d.destination(to.Name); err == nil {
+	if to, ok := d.callbackWebhook(url); ok && slices.Contains(to.Events, e.Kind) {
+		if r, err := d.webhook(to.Name); err == nil {
 			d.deliver(r, e)
 		}
 	}
 }
 
-// callbackDestination returns the webhook that allows a callback URL, or did so before it moved.
-func (d *delta) callbackDestination(url string) (fax.Destination, bool) {
+// callbackWebhook returns the webhook that allows a callback URL, or did so before it moved.
+func (d *delta) callbackWebhook(url string) (fax.Destination, bool) {
 	var destinations, moved []fax.Destination
-	for _, r := range all[destinationRecord](d, inDestinations) {
+	for _, r := range all[webhookRecord](d, inWebhooks) {
 		destinations = append(destinations, r.Destination)
 		for _, address := range r.FormerAddresses {
 			r.Address = address

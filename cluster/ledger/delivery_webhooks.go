@@ -9,10 +9,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// Destinations are external systems, such as webhooks, that receive fax events. The ledger
-// queues the events; it does not interpret kinds or addresses.
+// Commands for webhooks, which exported names call destinations. The ledger queues their
+// events; it does not interpret kinds or addresses.
 type (
-	// PutDestination adds a destination. It fails with Exists if the name is taken.
+	// PutDestination adds a webhook. It fails with Exists if the name is taken.
 	PutDestination struct {
 		Destination fax.Destination `msgpack:"t"`
 		Secret      string          `msgpack:"s"` // authenticates the deliveries
@@ -23,14 +23,14 @@ type (
 		// SealedHeader is the encrypted value of the header Destination.HeaderName.
 		SealedHeader []byte `msgpack:"sh,omitempty"`
 	}
-	// DropDestination removes a destination and its pending deliveries.
+	// DropDestination removes a webhook and its pending deliveries.
 	DropDestination struct {
 		Name string     `msgpack:"n"`
 		By   string     `msgpack:"b"`
 		Node string     `msgpack:"d"`
 		At   fax.Millis `msgpack:"t"`
 	}
-	// TestDestination queues a test event for a destination.
+	// TestDestination queues a test event for a webhook.
 	TestDestination struct {
 		Name string     `msgpack:"n"`
 		ID   string     `msgpack:"i"` // used as the event's fax id
@@ -40,11 +40,11 @@ type (
 	}
 )
 
-// destinationRecord is the stored form of a destination.
-type destinationRecord struct {
+// webhookRecord is the stored form of a webhook.
+type webhookRecord struct {
 	fax.Destination `msgpack:",inline"`
 	Secret          string     `msgpack:"s"`
-	Born            uint64     `msgpack:"bo,omitempty"` // creation index of the account By, if it took the destination over
+	Born            uint64     `msgpack:"bo,omitempty"` // creation index of the account By, if it took the webhook over
 	Complained      fax.Millis `msgpack:"c,omitempty"`  // time of the last failure alert to administrators
 	OldSecret       string     `msgpack:"os,omitempty"` // see RotateSecret
 	OldUntil        fax.Millis `msgpack:"ou,omitempty"`
@@ -54,8 +54,8 @@ type destinationRecord struct {
 	FormerAddresses []string   `msgpack:"fa,omitempty"` // below which earlier faxes have their callback URLs; newest last
 }
 
-// covers reports whether the destination may learn of a fax in the departments with these creation indexes.
-func (r destinationRecord) covers(departments []uint64) bool {
+// covers reports whether the webhook may learn of a fax in the departments with these creation indexes.
+func (r webhookRecord) covers(departments []uint64) bool {
 	return r.Department == "" || slices.Contains(departments, r.DepBorn)
 }
 
@@ -68,7 +68,7 @@ func (d *delta) departmentsOfFax(id string) []uint64 {
 }
 
 // recordedAddress returns the address as it appears in the activity record.
-func (r destinationRecord) recordedAddress() string {
+func (r webhookRecord) recordedAddress() string {
 	scheme, rest, _ := strings.Cut(r.Address, "://")
 	if end := strings.IndexAny(rest, "/?#"); r.HostOnly && end >= 0 {
 		return scheme + "://" + rest[:end]
@@ -76,10 +76,10 @@ func (r destinationRecord) recordedAddress() string {
 	return r.Address
 }
 
-func (r destinationRecord) target() fax.Target { return fax.Target{Kind: r.Kind, Address: r.Name} }
+func (r webhookRecord) target() fax.Target { return fax.Target{Kind: r.Kind, Address: r.Name} }
 
-// address returns the delivery with the destination's details added.
-func (r destinationRecord) address(d Delivery) Delivery {
+// address returns the delivery with the webhook's details added.
+func (r webhookRecord) address(d Delivery) Delivery {
 	d.Kind, d.Destination, d.Secret = r.Kind, r.Destination, r.Secret
 	d.OldSecret, d.OldUntil, d.SealedHeader = r.OldSecret, r.OldUntil, r.SealedHeader
 	return d
@@ -102,13 +102,13 @@ func (c PutDestination) apply(d *delta) (*fax.Job, error) {
 		}
 	}
 	switch {
-	case d.has(inDestinations, fax.Fold(t.Name)):
+	case d.has(inWebhooks, fax.Fold(t.Name)):
 		return nil, fax.Errorf(fax.Exists, "%s %q already exists; choose another name, or remove it first", t.Kind, t.Name)
-	case d.size(inDestinations, "") >= fax.MaxDestinations:
+	case d.size(inWebhooks, "") >= fax.MaxDestinations:
 		return nil, fax.Errorf(fax.Busy, "the limit of %d destinations is reached; remove some", fax.MaxDestinations)
 	}
 	t.Waiting, t.Suspended = 0, false
-	r := destinationRecord{Destination: t, Secret: c.Secret, HostOnly: c.HostOnly, SealedHeader: c.SealedHeader}
+	r := webhookRecord{Destination: t, Secret: c.Secret, HostOnly: c.HostOnly, SealedHeader: c.SealedHeader}
 	scope := ""
 	if t.Department != "" {
 		in, err := d.lookupDepartments([]string{t.Department})
@@ -117,7 +117,7 @@ func (c PutDestination) apply(d *delta) (*fax.Job, error) {
 		}
 		r.Department, r.DepBorn, scope = in[0].Department.Name, in[0].Born, ofDepartments(namesOfDepartments(in))
 	}
-	d.store(inDestinations, fax.Fold(t.Name), r)
+	d.store(inWebhooks, fax.Fold(t.Name), r)
 	d.record(fax.Activity{At: t.At, Who: who(t.By, c.Node), Node: c.Node, What: "add-" + t.Kind, Object: t.Name, Detail: clip(r.recordedAddress()+": "+eventList(t.Events)+scope, maxDetail)})
 	return nil, nil
 }
@@ -130,15 +130,15 @@ func eventList(events []fax.EventKind) string {
 	return strings.Join(names, ", ")
 }
 
-func (d *delta) destination(name string) (*destinationRecord, error) {
-	if r := load[destinationRecord](d, inDestinations, fax.Fold(name)); r != nil {
+func (d *delta) webhook(name string) (*webhookRecord, error) {
+	if r := load[webhookRecord](d, inWebhooks, fax.Fold(name)); r != nil {
 		return r, nil
 	}
 	return nil, errNotFound("destination", name)
 }
 
 func (c DropDestination) apply(d *delta) (*fax.Job, error) {
-	r, err := d.destination(c.Name)
+	r, err := d.webhook(c.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (c DropDestination) apply(d *delta) (*fax.Job, error) {
 			d.takeDelivery(d.deliveryAt(in, key))
 		}
 	}
-	d.delete(inDestinations, fax.Fold(r.Name))
+	d.delete(inWebhooks, fax.Fold(r.Name))
 	if counter := keyDeliveries + givenUpLane(r.Name); d.has(inMeta, counter) {
 		d.delete(inMeta, counter)
 	}
@@ -159,7 +159,7 @@ func (c TestDestination) apply(d *delta) (*fax.Job, error) {
 	if err := checkID("test", c.ID); err != nil {
 		return nil, err
 	}
-	r, err := d.destination(c.Name)
+	r, err := d.webhook(c.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -167,40 +167,40 @@ func (c TestDestination) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// notifyDestinations queues an event for the destinations that subscribe to it. Until the
+// notifyWebhooks queues an event for the webhooks that subscribe to it. Until the
 // cluster has applied [MergeQueues], an event raised without quorum is queued only later, when
 // the cluster imports its command.
 //
 // departments holds the creation indexes of the fax's departments. Those that the command takes it
 // from learn only of its withdrawal or deletion.
-func (d *delta) notifyDestinations(e fax.Event, departments []uint64) {
+func (d *delta) notifyWebhooks(e fax.Event, departments []uint64) {
 	gone := e.Kind == fax.EventWithdrawn || e.Kind == fax.EventDeleted
-	d.notifySelected(e, func(r destinationRecord) bool {
+	d.notifySelected(e, func(r webhookRecord) bool {
 		return r.covers(departments) || gone && r.covers(newDelta(d.state, d.index).departmentsOfFax(e.Fax))
 	})
 }
 
-// notifyNewDepartments reports f as received to the destinations of its departments that are not among former
+// notifyNewDepartments reports f as received to the webhooks of its departments that are not among former
 // and of the applications that have gained it.
 func (d *delta) notifyNewDepartments(f *receivedRecord, former []uint64, node string, at fax.Millis) {
-	d.notifySelected(f.event(fax.EventReceived, node, at), func(r destinationRecord) bool {
+	d.notifySelected(f.event(fax.EventReceived, node, at), func(r webhookRecord) bool {
 		a := d.owningProgram(r)
 		return r.covers(f.DepBorn) && (!r.covers(former) || a != nil && !d.programSaw(a, f.ID))
 	})
 }
 
-func (d *delta) notifySelected(e fax.Event, selected func(destinationRecord) bool) {
+func (d *delta) notifySelected(e fax.Event, selected func(webhookRecord) bool) {
 	if d.tentative != 0 && !d.merged() {
 		return
 	}
-	for _, r := range all[destinationRecord](d, inDestinations) {
+	for _, r := range all[webhookRecord](d, inWebhooks) {
 		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && selected(r) && d.ownerMayGet(r, e) {
 			d.deliver(&r, e)
 		}
 	}
 }
 
-// Flags in the sequence number of an event for a destination.
+// Flags in the sequence number of an event for a webhook.
 const (
 	// afterTests is set for every event except tests. Tests thus sort first and run
 	// immediately, since only the head of a queue is read.
@@ -209,7 +209,7 @@ const (
 	onIsland = 1 << 62
 )
 
-func (d *delta) deliver(r *destinationRecord, e fax.Event) {
+func (d *delta) deliver(r *webhookRecord, e fax.Event) {
 	n := d.nextDelivery()
 	if e.Kind != fax.EventTest {
 		n |= afterTests
@@ -237,14 +237,14 @@ func (d *delta) nextDelivery() uint64 {
 	return n
 }
 
-func deliveriesOf(destination string) string { return fax.Fold(destination) + "\x00" }
+func deliveriesOf(webhook string) string { return fax.Fold(webhook) + "\x00" }
 
-func deliveryKey(destination string, n uint64) string { return deliveriesOf(destination) + number64(n) }
+func deliveryKey(webhook string, n uint64) string { return deliveriesOf(webhook) + number64(n) }
 
-// Destinations returns all destinations, sorted by name.
+// Destinations returns all webhooks, sorted by name.
 func (l *Ledger) Destinations() (found []fax.Destination, err error) {
 	err = inspect(l.view, func(d *delta) {
-		for _, r := range all[destinationRecord](d, inDestinations) {
+		for _, r := range all[webhookRecord](d, inWebhooks) {
 			r.Waiting, r.Suspended = d.size(inDeliveries, deliveriesOf(r.Name)), d.suspended(r)
 			found = append(found, r.Destination)
 		}

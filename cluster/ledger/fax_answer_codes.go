@@ -206,7 +206,7 @@ func (d *delta) announceAnswer(f *receivedRecord) {
 		d.mark(inAnswers, key)
 		e := f.event(fax.EventAnswered, f.Node, f.At)
 		e.Account, e.Text, e.AnswerTo = j.Owner, "", j.ID
-		d.notifyDestinations(e, f.DepBorn)
+		d.notifyWebhooks(e, f.DepBorn)
 		d.notifyCallback(j.Callback, e)
 		d.notify(j.owner(), e)
 	}

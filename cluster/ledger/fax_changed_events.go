@@ -17,8 +17,8 @@ func (d *delta) applyWhole(c Command) (*fax.Job, error) {
 		return j, err
 	}
 	d.relabelStrays()
-	subscribes := func(r destinationRecord) bool { return !r.Callbacks && slices.Contains(r.Events, fax.EventChanged) }
-	if slices.ContainsFunc(all[destinationRecord](d, inDestinations), subscribes) {
+	subscribes := func(r webhookRecord) bool { return !r.Callbacks && slices.Contains(r.Events, fax.EventChanged) }
+	if slices.ContainsFunc(all[webhookRecord](d, inWebhooks), subscribes) {
 		before := d.before()
 		slices.Sort(d.storedFaxes)
 		for _, id := range slices.Compact(d.storedFaxes) {
@@ -53,7 +53,7 @@ func (d *delta) announceChanges(before *delta, id string) {
 	}
 	announce := func(reason fax.ChangeReason, departments []uint64, changed bool) {
 		if changed {
-			d.notifyDestinations(changedEvent(id, reason, d.cause), departments)
+			d.notifyWebhooks(changedEvent(id, reason, d.cause), departments)
 		}
 	}
 	if old == nil {
@@ -97,7 +97,7 @@ func (f *receivedRecord) commonTray() fax.Tray {
 func (d *delta) announceJob(j *jobRecord, reason fax.ChangeReason, cause *jobRecord) {
 	e := changedEvent(j.ID, reason, cause.lastUpdate())
 	e.Account = j.Owner
-	d.notifyDestinations(e, j.DepBorn)
+	d.notifyWebhooks(e, j.DepBorn)
 	d.notifyCallback(j.Callback, e)
 }
 

@@ -88,7 +88,7 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 		c.moveFax(d, p.ref, author)
 	}
 	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: eventText(c.Comment)}
-	d.notifyDestinations(e, d.departmentsOfFax(c.Fax))
+	d.notifyWebhooks(e, d.departmentsOfFax(c.Fax))
 	for _, o := range d.concerned(c.Fax, told) {
 		if !o.is(author) {
 			d.notify(o, e)

@@ -84,7 +84,7 @@ func (d *delta) announceText(f *receivedRecord, node string, at fax.Millis) {
 	if f.Reading != nil && !f.CodesOnly && f.announced() && f.Imported == "" {
 		e := f.event(fax.EventText, node, at)
 		e.Text = ""
-		d.notifyDestinations(e, f.DepBorn)
+		d.notifyWebhooks(e, f.DepBorn)
 	}
 }
 

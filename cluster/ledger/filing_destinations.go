@@ -73,7 +73,7 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 // Webhook returns t as the webhook for which its header is sealed. A URL loses its path and query.
 func (t FilingDestination) Webhook() fax.Destination {
 	hook := fax.Destination{Name: t.Name, Kind: fax.KindFiling, Address: t.Address, HeaderName: t.HeaderName}
-	hook.Address = destinationRecord{Destination: hook, HostOnly: true}.recordedAddress()
+	hook.Address = webhookRecord{Destination: hook, HostOnly: true}.recordedAddress()
 	return hook
 }
 

@@ -14,7 +14,7 @@ type (
 	// its number has changed.
 	Deliver struct {
 		Job  string `msgpack:"j"`
-		To   string `msgpack:"t"` // with Site, the job's destination (fax.Job.Called) when Deliver was proposed
+		To   string `msgpack:"t"` // with Site, the job's called number (fax.Job.Called) when Deliver was proposed
 		Site string `msgpack:"s,omitempty"`
 		// Fax is the fax to store. Its pages, time and sender come from the job.
 		Fax  fax.ReceivedFax `msgpack:"f"`

@@ -435,7 +435,7 @@ func (d *delta) notifyOwner(j *jobRecord, kind fax.EventKind, node, text string)
 			e.Text += ", " + pages + " rejected"
 		}
 	}
-	d.notifyDestinations(e, j.DepBorn)
+	d.notifyWebhooks(e, j.DepBorn)
 	d.notifyCallback(j.Callback, e)
 	if j.Order != nil && !j.Order.Each && kind != fax.EventHeld {
 		return

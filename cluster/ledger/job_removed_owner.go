@@ -56,7 +56,7 @@ func (d *delta) holdJobsOf(r *accountRecord, why departure, by, node string, at 
 		}
 	}
 	if len(pending) > 0 {
-		d.notifyHolders(fax.MayAdminister, []owner{o}, fax.Event{Kind: fax.EventMessage, Node: node, At: at, By: who(by, node),
+		d.notifyByRight(fax.MayAdminister, []owner{o}, fax.Event{Kind: fax.EventMessage, Node: node, At: at, By: who(by, node),
 			Text: fmt.Sprintf("The account %s was %s. Its pending faxes (%d) are not dialled again unless an administrator resumes them.", o.Name, why, len(pending))})
 	}
 }

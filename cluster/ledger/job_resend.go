@@ -42,7 +42,7 @@ type (
 		// Pages replace those of the job if its number changes; see JobCover. They need Revision8.
 		Pages *fax.Document `msgpack:"p,omitempty"`
 	}
-	// Goal is a job's destination: fax.Job.Number, To and Site.
+	// Goal is where a job goes: fax.Job.Number, To and Site.
 	Goal struct {
 		Number string `msgpack:"n"`
 		To     string `msgpack:"t"`

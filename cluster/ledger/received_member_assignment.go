@@ -7,8 +7,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// A worker is an assignee that has a fax only as a member of one of the fax's departments: it took
-// the fax, or was given it as a member. Unlike other assignments, work ends with the membership.
+// An account has a fax as a member if it took the fax, or was given it, while in one of the fax's
+// departments. Unlike other assignments, such a one ends with the membership.
 
 // stamp states who made a change, at which node and when.
 type stamp struct {
@@ -20,9 +20,9 @@ func (s stamp) entry(what, object, detail string) fax.Activity {
 	return fax.Activity{At: s.at, Who: who(s.by, s.node), Node: s.node, What: what, Object: object, Detail: detail}
 }
 
-// isWorker also recognizes the assignments of earlier releases, which stored no Workers.
-func (f *receivedRecord) isWorker(o owner) bool {
-	return fax.Names(f.Workers, o.Name) || f.isClaimant(o.Name) || fax.Fold(f.Taker) == fax.Fold(o.Name)
+// hasAsMember also recognizes the assignments of earlier releases, which stored no AsMembers.
+func (f *receivedRecord) hasAsMember(o owner) bool {
+	return fax.Names(f.AsMembers, o.Name) || f.isClaimant(o.Name) || fax.Fold(f.Taker) == fax.Fold(o.Name)
 }
 
 func (f *receivedRecord) isClaimant(name string) bool {
@@ -59,7 +59,7 @@ func (d *delta) inTeam(f *receivedRecord, o owner) bool {
 	return slices.ContainsFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool { return r.indexOf(o) >= 0 })
 }
 
-// admit returns those of the accounts that c adds to f, and notes the workers among them. A worker
+// admit returns those of the accounts that c adds to f, and notes those that get it as members. They
 // must still be in one of the fax's departments; a merge skips and reports one who is not.
 func (c AssignFax) admit(d *delta, f *receivedRecord, accounts []owner) (added []owner, err error) {
 	author := d.actor(actionOf(c).account())
@@ -75,7 +75,7 @@ func (c AssignFax) admit(d *delta, f *receivedRecord, accounts []owner) (added [
 		case !d.usesRevision6() || !member && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
 			added = append(added, o)
 		case d.inTeam(f, o):
-			added, f.Workers = append(added, o), append(f.Workers, o.Name)
+			added, f.AsMembers = append(added, o), append(f.AsMembers, o.Name)
 		case d.merging():
 			d.conflict(reason, f.ID)
 			f.forget(o)

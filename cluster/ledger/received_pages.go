@@ -111,7 +111,7 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 	part.KeptFor = d.keptFor(whole)
 	if d.usesRevision6() {
 		part.Deputies = slices.DeleteFunc(slices.Clone(whole.Deputies), func(x deputation) bool { return left(x.For) })
-		part.Workers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.isWorker(o) }))
+		part.AsMembers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.hasAsMember(o) }))
 	}
 	if d.usesRevision8() {
 		part.Batch, part.BatchPages, part.Labels = cmp.Or(whole.Batch, whole.ID), whole.inBatch(c.Pages), whole.labelsWithoutFields()

@@ -28,8 +28,8 @@ type receivedRecord struct {
 	Taker      string  `msgpack:"tak,omitempty"` // the assignee that took the fax last
 	Successors []owner `msgpack:"suc,omitempty"` // the recipients that got the fax while it waited for an absent one
 
-	Workers  []string     `msgpack:"wrk,omitempty"` // see isWorker
-	Deputies []deputation `msgpack:"dty,omitempty"` // the assignees that have the fax only as deputies
+	AsMembers []string     `msgpack:"wrk,omitempty"` // see hasAsMember
+	Deputies  []deputation `msgpack:"dty,omitempty"` // the assignees that have the fax only as deputies
 
 	Turns     []turnMark `msgpack:"trn,omitempty"` // oldest first
 	Handovers []handover `msgpack:"hnd,omitempty"` // oldest first
@@ -141,7 +141,7 @@ func (d *delta) distribute(f *receivedRecord, before *location, entry fax.Activi
 		d.enqueueReceived(&arrival, targets)
 		told := append(assigned, members...)
 		d.notifyRecipients(f, told, fax.EventReceived, f.Node, entry.At)
-		d.notifyHolders(fax.MaySeeReceived, told, f.event(fax.EventReceived, f.Node, entry.At))
+		d.notifyByRight(fax.MaySeeReceived, told, f.event(fax.EventReceived, f.Node, entry.At))
 		d.announceAnswer(f)
 	}
 	d.forward(f, forwards, entry.Node, entry.At) // an island dials only the forwards reserved for it
@@ -197,7 +197,7 @@ func (c AssignFax) apply(d *delta) (*fax.Job, error) {
 	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
 	d.notifyNewDepartments(f, former, c.Node, c.At)
 	e := f.event(fax.EventAssigned, c.Node, c.At)
-	d.notifyDestinations(e, f.DepBorn)
+	d.notifyWebhooks(e, f.DepBorn)
 	for _, o := range append(added, members...) {
 		e.By = ""
 		if c.Track && fax.Fold(actionOf(c).account()) == fax.Fold(o.Name) {
@@ -260,11 +260,10 @@ func namesOfDepartments(departments []*departmentRecord) (names []string) {
 	return names
 }
 
-// notifyRecipients sends an event about a received fax to the accounts and to subscribed
-// destinations.
+// notifyRecipients sends an event about a received fax to the accounts and to subscribed webhooks.
 func (d *delta) notifyRecipients(f *receivedRecord, accounts []owner, kind fax.EventKind, node string, at fax.Millis) {
 	e := f.event(kind, node, at)
-	d.notifyDestinations(e, f.DepBorn)
+	d.notifyWebhooks(e, f.DepBorn)
 	for _, o := range accounts {
 		d.notify(o, e)
 	}
@@ -308,7 +307,7 @@ func (c TakeFax) apply(d *delta) (*fax.Job, error) {
 		if c.Track && len(c.Accounts) == 1 {
 			public = d.attendance().public(f)
 			// Taking does not turn another kind of assignment into work.
-			if o := d.owner(c.Accounts[0]); !d.usesRevision6() || !f.isFor(o) || f.isWorker(o) {
+			if o := d.owner(c.Accounts[0]); !d.usesRevision6() || !f.isFor(o) || f.hasAsMember(o) {
 				f.Taker = c.Accounts[0]
 			}
 			d.store(inReceived, f.ID, *f)

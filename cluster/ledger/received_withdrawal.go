@@ -138,7 +138,7 @@ func (d *delta) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
 	return gone
 }
 
-// forget removes the marks by which an account is a worker of f.
+// forget removes the marks by which an account has f as a member.
 func (f *receivedRecord) forget(o owner) {
 	same := func(name string) bool { return fax.Fold(name) == fax.Fold(o.Name) }
 	if same(f.Claimant) {
@@ -147,7 +147,7 @@ func (f *receivedRecord) forget(o owner) {
 	if same(f.Taker) {
 		f.Taker = ""
 	}
-	f.CoClaimants, f.Workers = slices.DeleteFunc(f.CoClaimants, same), slices.DeleteFunc(f.Workers, same)
+	f.CoClaimants, f.AsMembers = slices.DeleteFunc(f.CoClaimants, same), slices.DeleteFunc(f.AsMembers, same)
 }
 
 // unfile takes f from the department at index i of f.Departments. The caller must store f.

@@ -34,7 +34,7 @@ func (d *delta) left(r *departmentRecord, member owner, s stamp) {
 		return
 	}
 	d.editFaxesOf(member, trays[:], func(f *receivedRecord) bool {
-		ends := f.isIn(r) && f.isWorker(member) && !d.inTeam(f, member)
+		ends := f.isIn(r) && f.hasAsMember(member) && !d.inTeam(f, member)
 		if ends {
 			d.returnFax(f, member, []*departmentRecord{r}, s)
 		}

@@ -253,13 +253,13 @@ func (d *delta) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (a
 	return added
 }
 
-// promoteDeputy turns a member who has f only as a deputy into a worker, whose own deputy then gets f too.
+// promoteDeputy lets a member who has f only as a deputy have it as a member. The member's own deputy then gets f too.
 func (d *delta) promoteDeputy(f *receivedRecord, member owner, s stamp) {
 	if !f.isDeputy(member.Name) || !d.inTeam(f, member) {
 		return
 	}
 	f.Deputies = filter(f.Deputies, func(x deputation) bool { return !x.Deputy.is(member) })
-	f.Workers = append(f.Workers, member.Name)
+	f.AsMembers = append(f.AsMembers, member.Name)
 	d.assignDeputies(f, []owner{member}, s)
 }
 

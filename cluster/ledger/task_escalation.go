@@ -193,7 +193,7 @@ func (d *delta) supervisors(departments []string, createdAt []uint64, viewRight 
 	if len(recipients) > 0 {
 		return recipients
 	}
-	for _, o := range d.holders(fax.MayAdminister) {
+	for _, o := range d.withRight(fax.MayAdminister) {
 		if r := load[accountRecord](d, inAccounts, fax.Fold(o.Name)); r != nil && d.publicAccount(r).Rights&(viewRight|fax.MaySeeAll) != 0 {
 			add(o, "")
 		}

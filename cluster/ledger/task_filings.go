@@ -106,7 +106,7 @@ func (d *delta) endFiling(e fax.Delivery, s stamp, underWay bool) {
 		v.confirmFiling(*r, s)
 	}
 	d.log(refReceived+f.ID, entry)
-	d.notifyDestinations(fax.Event{Kind: fax.EventFiling, Fax: f.ID, Node: s.node, At: s.at, Text: r.ID}, f.DepBorn)
+	d.notifyWebhooks(fax.Event{Kind: fax.EventFiling, Fax: f.ID, Node: s.node, At: s.at, Text: r.ID}, f.DepBorn)
 }
 
 // mayHaveArrived reports whether the destination may have the document of r without having confirmed it: from an

@@ -17,8 +17,8 @@ func Digits(number string) string {
 	return strings.TrimLeft(strings.TrimPrefix(n.Digits, "+"), "0")
 }
 
-// Holders maps each given fax number that is in a book to the IDs of at most limit entries with
-// that number. The numbers must be normalized with Digits.
+// Holders returns the matches of the given fax numbers in a book: for each number, the IDs of at
+// most limit entries. The numbers must be normalized with Digits.
 func (s *Books) Holders(ctx context.Context, b record.Book, digits []string, limit int) (map[string][]string, error) {
 	found := map[string][]string{}
 	err := s.withIndex(ctx, b, func(x *index) {

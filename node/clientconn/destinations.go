@@ -7,10 +7,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/wire"
 )
 
-// Destinations manages the external systems that are notified of faxes, such as webhooks.
+// Destinations manages the webhooks.
 type Destinations interface {
 	Destinations(ctx context.Context) ([]fax.Destination, error)
-	// AddDestination returns the destination's secret, which is shown only once.
+	// AddDestination returns the webhook's secret, which is shown only once.
 	AddDestination(ctx context.Context, t fax.Destination) (secret string, err error)
 	DropDestination(ctx context.Context, name string) error
 	// TestDestination sends a test event and returns the fax ID used in it.
@@ -18,7 +18,7 @@ type Destinations interface {
 	Deliveries(ctx context.Context, name string) ([]fax.Delivery, error)
 }
 
-// destinationCommands are the commands for destinations.
+// destinationCommands are the commands for webhooks.
 var destinationCommands = []entry{
 	listAll(wire.AskDestinations, fullVisit.Destinations),
 	unary(wire.AskAddDestination, func(ctx context.Context, v fullVisit, q *wire.AddDestination) (a wire.Token, err error) {

@@ -60,9 +60,9 @@ func (c *call) confirmed() int {
 	return c.pages
 }
 
-// workerRound starts the attempts newly assigned to this node and stops the cancelled ones.
+// callRound starts the attempts newly assigned to this node and stops the cancelled ones.
 // It returns the time until the next round.
-func (d *Dispatch) workerRound(ctx context.Context, now fax.Millis) time.Duration {
+func (d *Dispatch) callRound(ctx context.Context, now fax.Millis) time.Duration {
 	d.mu.Lock()
 	settled := d.settled
 	d.mu.Unlock()

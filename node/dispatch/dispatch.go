@@ -225,7 +225,7 @@ func Open(cfg Config) (*Dispatch, error) {
 	for _, c := range interrupted { // each is removed from d.calls once the ledger has its result
 		d.done.Go(func() { d.reportEnd(c) })
 	}
-	d.busy.Go(func() { d.loop(calling, d.workerRound) })
+	d.busy.Go(func() { d.loop(calling, d.callRound) })
 	d.done.Go(func() { d.loop(calling, d.leaderRound) })
 	if cfg.Memory != nil {
 		d.done.Go(func() { d.share(calling) })

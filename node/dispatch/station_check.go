@@ -29,7 +29,7 @@ type stationCheck struct {
 
 	pages     int     // of the job
 	confirmed int     // pages confirmed before this call
-	holder    *string // identification of the machine that has those pages; nil if unknown
+	earlier   *string // identification of the machine that has those pages; nil if unknown
 
 	stranger *fax.Stranger // the unexpected station that was refused
 	remark   string        // warning about the station that received the fax
@@ -57,7 +57,7 @@ func (d *Dispatch) expect(j *fax.Job) *stationCheck {
 	}
 	m.known, m.ifOther = knownBy(m.record.Traits), d.cfg.Memory.IfOther()
 	if m.confirmed = j.Confirmed; m.confirmed > 0 {
-		m.holder = d.holderOf(j)
+		m.earlier = d.earlierStation(j)
 	}
 	return m
 }
@@ -72,9 +72,9 @@ func (d *Dispatch) stationOf(j *fax.Job) ledger.Station {
 	return s
 }
 
-// holderOf returns the station ID of the machine that most recently confirmed a page of j,
+// earlierStation returns the station ID of the machine that most recently confirmed a page of j,
 // or nil if none is on record.
-func (d *Dispatch) holderOf(j *fax.Job) *string {
+func (d *Dispatch) earlierStation(j *fax.Job) *string {
 	if d.cfg.Proofs == nil {
 		return nil
 	}
@@ -96,12 +96,12 @@ func (m *stationCheck) answered(stationID string) error {
 	if m.ifOther == agreed.Off {
 		return nil
 	}
-	if m.holder != nil && !answer.SameAt(m.called, *m.holder, stationID) {
-		return m.refuse(stationID, []string{*m.holder})
+	if m.earlier != nil && !answer.SameAt(m.called, *m.earlier, stationID) {
+		return m.refuse(stationID, []string{*m.earlier})
 	}
 	known := m.record.Merge(m.aliased).Known()
 	switch verdict := answer.Judge(m.called, stationID, known); {
-	case m.holder != nil: // the same machine gets the remaining pages
+	case m.earlier != nil: // the same machine gets the remaining pages
 	case verdict == answer.Other:
 		if m.ifOther == agreed.Hold || m.confirmed > 0 {
 			return m.refuse(stationID, known)

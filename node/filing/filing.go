@@ -1,4 +1,5 @@
-// Package filing stores received faxes in the cluster and routes them.
+// Package filing stores received faxes in the cluster and routes them. The usual word for that is
+// receiving; the filing of papers in a records system is in node/desk/drawers and node/delivery.
 package filing
 
 import (

@@ -68,17 +68,17 @@ func (s *All) Listed(ctx context.Context, books []addressbook.Named, localPrefix
 	digits := slices.Collect(maps.Keys(of))
 	names := map[string]string{}
 	for _, b := range books {
-		found, err := s.records.Holders(ctx, b.Book, digits, maxHolders)
+		found, err := s.records.Holders(ctx, b.Book, digits, maxMatches)
 		if err != nil {
 			return nil, err
 		}
-		holders := map[string][]string{} // entry IDs by number
+		matches := map[string][]string{} // entry IDs by number
 		for d, ids := range found {
 			if names[of[d]] == "" { // an earlier book takes precedence
-				holders[of[d]] = append(holders[of[d]], ids...)
+				matches[of[d]] = append(matches[of[d]], ids...)
 			}
 		}
-		for number, ids := range holders {
+		for number, ids := range matches {
 			entries, err := s.records.Some(b.Book, ids)
 			if err != nil {
 				return nil, err
@@ -91,8 +91,8 @@ func (s *All) Listed(ctx context.Context, books []addressbook.Named, localPrefix
 	return names, nil
 }
 
-// maxHolders limits the entries that are read for each notation of a number.
-const maxHolders = 8
+// maxMatches limits the entries that are read for each notation of a number.
+const maxMatches = 8
 
 // jointName returns the name for a number that the entries share, as the doctors of a practice do.
 // One name alone would suggest that a fax went to, or came from, the wrong person.

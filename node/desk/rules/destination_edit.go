@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
-// EditDestination changes a destination, which keeps its secret and its pending deliveries.
+// EditDestination changes a webhook, which keeps its secret and its pending deliveries.
 func (r Rules) EditDestination(ctx context.Context, name string, e fax.DestinationEdit) error {
 	c := ledger.EditDestination{Name: naming.Composed(name), Events: e.Events, Node: r.Node}
 	if e.Owner != nil {

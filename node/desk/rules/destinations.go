@@ -16,7 +16,7 @@ import (
 // maxPendingShown is the maximum number of pending deliveries listed.
 const maxPendingShown = 400
 
-// Destinations lists the external receivers of fax events, such as webhooks.
+// Destinations lists the webhooks.
 func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 	if _, err := r.Who(fax.MayAdminister); err != nil {
 		return nil, err
@@ -24,7 +24,7 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 	return r.Ledger.Destinations()
 }
 
-// checkEvents checks the events of a destination.
+// checkEvents checks the events of a webhook.
 func (r Rules) checkEvents(events []fax.EventKind) error {
 	err := fax.CheckEvents(events)
 	if err != nil || !slices.Contains(events, fax.EventFiling) {
@@ -34,7 +34,7 @@ func (r Rules) checkEvents(events []fax.EventKind) error {
 	return r.Ledger.Require(ledger.Revision9, fax.Unsupported)
 }
 
-// AddDestination adds a destination and returns its secret, which is never shown again.
+// AddDestination adds a webhook and returns its secret, which is never shown again.
 // One for callback URLs may omit its events.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
 	header := t.Header
@@ -74,7 +74,7 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 // secretOverlap is how long a replaced secret still signs events.
 const secretOverlap = 24 * time.Hour
 
-// RotateSecret replaces a destination's secret and returns the new one. Pending deliveries are kept.
+// RotateSecret replaces a webhook's secret and returns the new one. Pending deliveries are kept.
 func (r Rules) RotateSecret(ctx context.Context, name string) (secret string, err error) {
 	name = naming.Composed(name)
 	err = r.AdministerIf(ctx, func(fax.Account) error {
@@ -104,14 +104,14 @@ func (r Rules) destination(name string) (fax.Destination, error) {
 	return all[i], nil
 }
 
-// DropDestination removes a destination and its pending deliveries.
+// DropDestination removes a webhook and its pending deliveries.
 func (r Rules) DropDestination(ctx context.Context, name string) error {
 	return r.Administer(ctx, func(by string, at fax.Millis) ledger.Command {
 		return ledger.DropDestination{Name: naming.Composed(name), By: by, Node: r.Node, At: at}
 	})
 }
 
-// TestDestination sends a test event to a destination and returns the event's made-up fax
+// TestDestination sends a test event to a webhook and returns the event's made-up fax
 // id.
 func (r Rules) TestDestination(ctx context.Context, name string) (id string, err error) {
 	err = r.AdministerIf(ctx, func(fax.Account) error {
@@ -131,7 +131,7 @@ func (r Rules) TestDestination(ctx context.Context, name string) (id string, err
 	return id, err
 }
 
-// Deliveries lists a destination's recent deliveries, followed by its pending ones.
+// Deliveries lists a webhook's recent deliveries, followed by its pending ones.
 func (r Rules) Deliveries(_ context.Context, name string) ([]fax.Delivery, error) {
 	if _, err := r.Who(fax.MayAdminister); err != nil {
 		return nil, err

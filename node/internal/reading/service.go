@@ -18,11 +18,11 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
-// Service runs the Worker of one node, and lets deliveries wait for its results. All fields are required.
+// Service runs the QueueReader of one node, and lets deliveries wait for its results. All fields are required.
 type Service struct {
 	Cluster    *cluster.Cluster
 	Faxes      faxstore.Store
-	Filing     filing.Config // routes the faxes whose rules wait for their text
+	Routing    filing.Config // routes the faxes whose rules wait for their text
 	Conditions *alarm.Conditions
 	Tasks      task.Runner
 	Log        *slog.Logger
@@ -51,7 +51,7 @@ func (s *Service) RoutingTask() task.Task {
 		First: task.AtOnce,
 		Every: MaxPause,
 		Wake:  c.StateChanged,
-		Step:  func(ctx context.Context) error { return s.Filing.RouteAwaited(ctx, c.Name(), load) },
+		Step:  func(ctx context.Context) error { return s.Routing.RouteAwaited(ctx, c.Name(), load) },
 	}
 }
 
@@ -61,7 +61,7 @@ const readerRetry = time.Minute
 // readFaxes works on the reading queue until ctx is done, or until a fault of the reader has changed.
 func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 	c := s.Cluster
-	w := &Worker{
+	w := &QueueReader{
 		Node:    c.Name(),
 		Ledger:  c.Ledger(),
 		Changed: c.StateChanged,
@@ -72,7 +72,7 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 		Log:     s.Log,
 		Tasks:   s.Tasks,
 		OnRead:  s.linkAnswer,
-		Settled: s.Filing.Settled,
+		Settled: s.Routing.Settled,
 		Suited:  s.suited,
 		Ready: func() bool {
 			return !c.IsIsland() && c.Leader() != "" && !c.Resting(c.Name()) && !c.Leaver().Now()
@@ -98,7 +98,7 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 	checking.Wait()
 }
 
-// suited implements Worker.Suited.
+// suited implements QueueReader.Suited.
 func (s *Service) suited(nodes []string) (best []string, outclassed bool) {
 	c := s.Cluster
 	links, branches := c.Links(), c.Branches()

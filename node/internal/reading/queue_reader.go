@@ -40,8 +40,8 @@ type Pages interface {
 	io.Closer
 }
 
-// Worker reads the faxes of the cluster's reading queue on one node.
-type Worker struct {
+// QueueReader reads the faxes of the cluster's reading queue on one node.
+type QueueReader struct {
 	Node string
 	// Read reads one page. If it is nil, this node reads nothing.
 	Read func(context.Context, modem.Page, Options) (fax.PageReading, error)
@@ -66,12 +66,12 @@ type Worker struct {
 	Tasks   task.Runner
 
 	busy  sync.Map  // IDs of the faxes that a runner has; a lease excludes only other nodes
-	cache pageCache // a Worker has one Read, and so one set of languages
+	cache pageCache // a QueueReader has one Read, and so one set of languages
 }
 
 // Run reads faxes until ctx ends. The bar codes and the text for which a rule waits each have a
 // goroutine of their own, so that a long fax does not hold them up.
-func (w *Worker) Run(ctx context.Context) {
+func (w *QueueReader) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	repeat := func(t task.Task) {
@@ -87,7 +87,7 @@ func (w *Worker) Run(ctx context.Context) {
 		"read-awaited-text": {lanes: []ledger.Lane{ledger.LaneNew}, onlyAwaited: true},
 		"read-text":         {lanes: []ledger.Lane{ledger.LaneNewReceived, ledger.LaneNew, ledger.LaneExisting}, shared: w.OCR},
 	} {
-		r.Worker, r.failed = w, map[string]time.Time{}
+		r.QueueReader, r.failed = w, map[string]time.Time{}
 		r.running, r.slots = &running, make(chan struct{}, 1)
 		if r.shared {
 			r.slots = make(chan struct{}, parallelFaxes(runtime.GOMAXPROCS(0), runtime.NumCPU()))
@@ -100,7 +100,7 @@ func (w *Worker) Run(ctx context.Context) {
 }
 
 // offer keeps the ledger's record of this node's abilities up to date.
-func (w *Worker) offer(ctx context.Context) error {
+func (w *QueueReader) offer(ctx context.Context) error {
 	c := ledger.OfferReading{Node: w.Node, OCR: w.Read != nil && w.OCR, Codes: w.Read != nil && !w.OCR}
 	ocr, codes, err := w.Ledger.Readers()
 	if err == nil && (slices.Contains(ocr, w.Node) != c.OCR || slices.Contains(codes, w.Node) != c.Codes) && w.Ready() {
@@ -111,7 +111,7 @@ func (w *Worker) offer(ctx context.Context) error {
 
 // runner reads the faxes of some lanes.
 type runner struct {
-	*Worker
+	*QueueReader
 	lanes       []ledger.Lane
 	onlyAwaited bool          // take only faxes whose routing waits
 	shared      bool          // divide the faxes among cores and nodes, instead of taking the first at once

@@ -242,5 +242,5 @@ func (c *Cluster) HasQuorum() bool {
 	return !c.IsIsland() && c.Leader() != "" && c.ReleaseFault() == ""
 }
 
-// Leads reports whether this node is the leader and has a quorum, and so does the tasks of the whole cluster.
+// Leads reports whether this node is the leader and has a quorum, and so does the chores of the whole cluster.
 func (c *Cluster) Leads() bool { return c.IsLeader() && c.HasQuorum() }

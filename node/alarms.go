@@ -24,7 +24,7 @@ func (n *Node) openMonitor() {
 		Inactive:          n.inactive != "",
 		Log:               n.log,
 	})
-	n.repeat(n.monitor.Tasks()...)
+	n.repeat(n.monitor.Chores()...)
 	n.watchOff()
 }
 

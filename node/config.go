@@ -17,9 +17,9 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/numbering"
@@ -89,7 +89,7 @@ type Config struct {
 	// Demo is set only by faxmeshd demo.
 	Demo web.Demo
 
-	adjustTask func(*task.Task) // see task.Runner.Adjust
+	adjustChore func(*chore.Chore) // see chore.Runner.Adjust
 }
 
 // DefaultClientListen is the default address of the client port.

@@ -83,7 +83,7 @@ func (n *Node) openDesk(cfg Config) error {
 		Settings:    n.settings,
 		Drawer:      n.drawer,
 		Notifier:    n.callbacks.Notifier,
-		Tasks:       n.tasks,
+		Tasks:       n.chores,
 		Log:         n.log,
 		Certificate: n.cluster.Certificate,
 		Seal:        n.cluster.Blobs().AtRest,

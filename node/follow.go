@@ -81,23 +81,23 @@ func (l *liveConfig) changes(sections ...string) <-chan struct{} {
 }
 
 // follow runs a service with the configuration in force, and replaces it whenever one of the
-// sections changes. start sets the service up, and runs its goroutines in tasks until ctx is done.
+// sections changes. start sets the service up, and runs its goroutines in wg until ctx is done.
 // Two instances never overlap, and one that is slow to stop delays no other service.
 // An inactive node does not run the service.
-func (n *Node) follow(start func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup), sections ...string) {
+func (n *Node) follow(start func(ctx context.Context, cfg *Config, wg *sync.WaitGroup), sections ...string) {
 	if n.inactive == "" {
 		n.followInward(start, sections...)
 	}
 }
 
 // followInward is follow for a service that an inactive node needs too. It must change nothing outside.
-func (n *Node) followInward(start func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup), sections ...string) {
+func (n *Node) followInward(start func(ctx context.Context, cfg *Config, wg *sync.WaitGroup), sections ...string) {
 	changed := n.live.changes(sections...)
 	launch := func() (stop func()) {
 		ctx, cancel := context.WithCancel(context.Background())
-		var tasks sync.WaitGroup
-		start(ctx, n.config(), &tasks)
-		return func() { cancel(); tasks.Wait() }
+		var wg sync.WaitGroup
+		start(ctx, n.config(), &wg)
+		return func() { cancel(); wg.Wait() }
 	}
 	stop := launch()
 	n.background(func(ctx context.Context) {

@@ -70,9 +70,9 @@ func (n *Node) openGateways(cfg Config) {
 		Settings:     n.gatewaySettings,
 		Log:          n.log,
 	})
-	n.repeat(n.gateways.UpgradeTask())
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		n.gateways.StartMail(ctx, cfg.Mail.gateway(), n.mailer.NewGuard(), tasks)
+	n.repeat(n.gateways.UpgradeChore())
+	n.follow(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
+		n.gateways.StartMail(ctx, cfg.Mail.gateway(), n.mailer.NewGuard(), wg)
 	}, "MAIL")
 	if cfg.IPP.Listen != "" {
 		n.printer = n.gateways.NewPrinter()
@@ -106,6 +106,6 @@ func (n *Node) openOutbox(cfg Config) (err error) {
 		return err
 	}
 	n.stopOnClose(n.outbox.Close)
-	n.repeat(append(n.outbox.Tasks(), n.mailer.TurnsTask())...)
+	n.repeat(append(n.outbox.Chores(), n.mailer.TurnsChore())...)
 	return nil
 }

@@ -13,19 +13,19 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/escalation"
 	"github.com/faxmesh/faxmesh/node/internal/prefetch"
 	"github.com/faxmesh/faxmesh/node/internal/retention"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
 	"github.com/faxmesh/faxmesh/node/internal/siterecords"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 func (n *Node) openHousekeeping() {
-	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
-	n.repeat(escalation.Config{Cluster: n.cluster}.Tasks()...)
-	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
-	n.repeat(task.Task{Name: "finish-upgrade", When: n.cluster.Leads, Every: time.Second, Step: n.finishUpgrade})
+	n.repeat(n.dialling.AnnounceChore(n.live.changes()))
+	n.repeat(escalation.Config{Cluster: n.cluster}.Chores()...)
+	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Chores()...)
+	n.repeat(chore.Chore{Name: "finish-upgrade", When: n.cluster.Leads, Every: time.Second, Step: n.finishUpgrade})
 }
 
 // finishUpgrade puts the rules of this release into force once all members have it.
@@ -39,8 +39,8 @@ func (n *Node) finishUpgrade(ctx context.Context) error {
 
 func (n *Node) openBackups() {
 	n.backups = &autobackup.Service{Cluster: n.cluster, Conditions: &n.conditions, Log: n.log}
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		n.backups.Start(ctx, (*autobackup.Settings)(cfg.Backups), cfg.Digests["BACKUP"], tasks)
+	n.follow(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
+		n.backups.Start(ctx, (*autobackup.Settings)(cfg.Backups), cfg.Digests["BACKUP"], wg)
 	}, "BACKUP")
 	n.backups.Serve()
 }
@@ -58,7 +58,7 @@ func (n *Node) openRetention(cfg Config) {
 		Merged:      n.cluster.Merged,
 	}
 	n.conditions.Watch(fax.AlarmClock, "retention", c.Problem)
-	n.repeat(c.Tasks()...)
+	n.repeat(c.Chores()...)
 	e := retention.Eraser{
 		Ledger:    c.Ledger,
 		Propose:   c.Propose,
@@ -68,7 +68,7 @@ func (n *Node) openRetention(cfg Config) {
 			return errors.Join(n.lines.DropTranscripts(deleted), n.control.History.Drop(deleted))
 		},
 	}
-	n.repeat(e.LedgerTask(), e.FilesTask(), c.DraftTask(cfg.Cluster.Dir))
+	n.repeat(e.LedgerChore(), e.FilesChore(), c.DraftChore(cfg.Cluster.Dir))
 }
 
 func (n *Node) archiver() segments.Archiver {
@@ -81,7 +81,7 @@ func (n *Node) archiver() segments.Archiver {
 func (n *Node) putSegment(ctx context.Context, content io.Reader) (fax.Document, error) {
 	doc, _, err := n.cluster.Blobs().Put(ctx, content)
 	if err == nil && !n.cluster.Blobs().Replicated(ctx, doc.Hash) {
-		err = fmt.Errorf("%w: too few nodes or sites can store a copy now", task.ErrPostponed)
+		err = fmt.Errorf("%w: too few nodes or sites can store a copy now", chore.ErrPostponed)
 	}
 	return doc, err
 }
@@ -99,8 +99,8 @@ func (n *Node) openRoaming() {
 	n.cluster.Roaming().Tell(n.desk.RoamingChanged)
 	n.stopOnClose(func() { n.cluster.Roaming().Tell(nil) })
 	n.repeat(
-		task.Task{Name: "index-address-books", First: task.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
-		task.Task{
+		chore.Chore{Name: "index-address-books", First: chore.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
+		chore.Chore{
 			Name:  "erase-deleted-accounts",
 			When:  n.cluster.Leads,
 			Every: sweepEvery,
@@ -121,7 +121,7 @@ func (n *Node) openPrefetch(cfg Config) (used func(fax.Account)) {
 		Users:    users,
 		Changed:  n.cluster.StateChanged,
 		Prefetch: n.cluster.Blobs().Prefetch,
-		Tasks:    n.tasks,
+		Chores:   n.chores,
 	}.Run)
 	return users.Note
 }

@@ -96,7 +96,7 @@ func (n *Node) openLines(cfg Config) (err error) {
 		n.unstarted = nil
 	}
 	n.stopOnClose(n.control.Recorder.Wait)
-	n.repeat(n.control.Recorder.Task())
+	n.repeat(n.control.Recorder.Chore())
 	n.stopOnClose(n.lines.Close)
 	n.background(n.control.FollowRelease)
 	n.live.subscribe(func(c *Config) {
@@ -117,7 +117,7 @@ func (n *Node) openLines(cfg Config) (err error) {
 func (n *Node) openProofs() {
 	n.proofs = lineproof.Open(lineproof.Config{Service: n.control, Trunks: n.trunks, Arrivals: n.arrivals})
 	n.stopOnClose(n.proofs.Close)
-	n.repeat(n.proofs.Task())
+	n.repeat(n.proofs.Chore())
 }
 
 // fileFax stores and routes a received fax, with the lines and the location in force.

@@ -23,6 +23,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
@@ -35,7 +36,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/outgoing"
 	"github.com/faxmesh/faxmesh/node/internal/overview"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/webaddr"
 	"github.com/faxmesh/faxmesh/node/internal/webcert"
@@ -48,7 +48,7 @@ type Node struct {
 	log        *slog.Logger
 	conditions alarm.Conditions // faults of this node, which become alarms
 	counts     metrics.Since
-	tasks      task.Runner
+	chores     chore.Runner
 
 	// The configuration in force.
 	live           liveConfig

@@ -16,13 +16,13 @@ const (
 )
 
 func (n *Node) openObjectStore() {
-	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	n.followInward(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
 		s := offload.New(n.cluster, cfg.ObjectStore, n.log)
 		n.cluster.Blobs().SetArchive(s.Read)
 		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
 		n.store.Store(s)
 		if n.cluster.Inactive() == "" {
-			tasks.Go(func() { s.Run(ctx, n.tasks) })
+			wg.Go(func() { s.Run(ctx, n.chores) })
 		}
 	}, "OBJECTSTORE")
 	var comparer offload.Comparer

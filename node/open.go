@@ -15,9 +15,9 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/dispatch"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Open starts a server on a data directory that belongs to a cluster.
@@ -142,12 +142,12 @@ func (n *Node) openCluster(ctx context.Context, cfg *Config) (err error) {
 		}
 	})
 	n.log = n.log.With("node", n.Name())
-	n.tasks = task.Runner{
+	n.chores = chore.Runner{
 		Node:       n.Name(),
 		Log:        n.log,
 		Conditions: &n.conditions,
-		Excused:    n.tasksExcused,
-		Adjust:     cfg.adjustTask,
+		Excused:    n.choresExcused,
+		Adjust:     cfg.adjustChore,
 	}
 	return nil
 }

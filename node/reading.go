@@ -64,13 +64,13 @@ func (n *Node) openReading() {
 		Faxes:      n.faxes,
 		Routing:    filing.Config{Ledger: n.cluster.Ledger(), Rules: &n.ruleCache, Propose: n.cluster.Propose, Logger: n.log},
 		Conditions: &n.conditions,
-		Tasks:      n.tasks,
+		Chores:     n.chores,
 		Log:        n.log,
 	}
-	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		tasks.Go(func() { n.reading.Run(ctx, cfg.Reading.in(cfg.Place.Country)) })
+	n.followInward(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
+		wg.Go(func() { n.reading.Run(ctx, cfg.Reading.in(cfg.Place.Country)) })
 	}, "READING", "TELEPHONE")
-	n.repeat(n.reading.RoutingTask())
+	n.repeat(n.reading.RoutingChore())
 }
 
 // openTextIndex opens the search index of fax text and starts updating it.
@@ -84,6 +84,6 @@ func (n *Node) openTextIndex(cfg Config) (*search.TextIndex, error) {
 		Load: func(ctx context.Context, hash string) (search.Text, error) {
 			return pages.LoadText(replica.InBackground(ctx), n.faxes.Blobs, hash)
 		},
-	}.Task())
+	}.Chore())
 	return index, nil
 }

@@ -34,9 +34,9 @@ func (n *Node) openSelfCheck(cfg Config) {
 	})
 	// Trunks, backups and the object store are monitored by their own components.
 	for _, topic := range []string{fax.TestMail, fax.TestDirectory, fax.TestOIDC} {
-		n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		n.follow(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
 			if cfg.Follow != nil {
-				tasks.Go(func() { tests.Watch(ctx, topic) })
+				wg.Go(func() { tests.Watch(ctx, topic) })
 			}
 		}, strings.ToUpper(topic))
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // SignOn configures logins with directory passwords. With the zero value, a node forwards them to
@@ -32,7 +32,7 @@ type SignOnTest struct {
 // SignOnDiagnosis is the result of a SignOnTest.
 type SignOnDiagnosis = signon.Diagnosis
 
-// The RPCs of the task.Shared that synchronize accounts and groups.
+// The RPCs of the chore.Shared that synchronize accounts and groups.
 const (
 	methodSync   = "directory-sync"
 	methodGroups = "directory-groups"
@@ -40,7 +40,7 @@ const (
 
 // openSignOn starts synchronizing accounts with the LDAP directory.
 func (n *Node) openSignOn() {
-	syncing, groups := task.Share(n.cluster, methodSync), task.Share(n.cluster, methodGroups)
+	syncing, groups := chore.Share(n.cluster, methodSync), chore.Share(n.cluster, methodGroups)
 	n.live.subscribe(func(cfg *Config) {
 		n.signOn.Store(&signon.Service{
 			Settings:        cfg.SignOn,
@@ -52,7 +52,7 @@ func (n *Node) openSignOn() {
 			Groups:          groups,
 		})
 	}, "DIRECTORY")
-	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	n.followInward(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
 		s := n.signOn.Load()
 		syncing.Offer(cfg.Digests["DIRECTORY"])
 		groups.Offer("groups") // the same work, whichever servers a node has
@@ -60,7 +60,7 @@ func (n *Node) openSignOn() {
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
-		tasks.Go(func() {
+		wg.Go(func() {
 			if pause.For(ctx, syncing.FirstDelay()) == nil {
 				s.Run(ctx)
 			}
@@ -94,10 +94,10 @@ func (n *Node) openBookMirror() {
 		Cluster: n.cluster,
 		Changed: n.desk.RoamingChanged,
 		Problem: func() string { return n.signOn.Load().Problem() },
-		Tasks:   n.tasks,
+		Chores:  n.chores,
 		Log:     n.log,
 	})
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		n.mirror.Start(ctx, (*bookmirror.Directory)(cfg.Directory), cfg.Place.Country, cfg.Digests["DIRECTORY"], tasks)
+	n.follow(func(ctx context.Context, cfg *Config, wg *sync.WaitGroup) {
+		n.mirror.Start(ctx, (*bookmirror.Directory)(cfg.Directory), cfg.Place.Country, cfg.Digests["DIRECTORY"], wg)
 	}, "DIRECTORY", "TELEPHONE")
 }

@@ -44,9 +44,9 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/sending"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // SessionGrace is how long a session without a connection is still notified by callback.
@@ -128,7 +128,7 @@ type Config struct {
 	Texts       *search.TextIndex                                     // nil: searches ignore the text of pages
 	Seating     Seating                                               // without Presence: no session limits and no visitors
 	OIDC        *OIDC                                                 // nil: no single sign-on
-	Tasks       task.Runner                                           // zero: failed housekeeping is only logged
+	Tasks       chore.Runner                                          // runs the chores; zero: their failures are only logged
 }
 
 // Desk authenticates users and manages their sessions. It is safe for concurrent use.

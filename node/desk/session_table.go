@@ -11,8 +11,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/lookup"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Presence reports which sessions are logged in at which nodes.
@@ -70,12 +70,12 @@ func (d *Desk) enforcePolicy(s Seating) {
 	d.sessions.work.Go(func() { d.watchKeys(ctx) })
 	runner, missed := d.cfg.Tasks, map[string]orphanSlot{}
 	runner.Log = d.cfg.Log
-	for _, t := range []task.Task{
+	for _, t := range []chore.Chore{
 		{Name: "end-expired-sessions", Every: checkInterval, Step: d.checkSessions},
 		{Name: "free-single-logins", Every: sweepInterval, Step: func(ctx context.Context) error { return d.sweep(ctx, missed, time.Now()) }},
 		{Name: "erase-visitors", Every: sweepInterval, Step: d.visitorEraser()},
 		{Name: "disable-leavers", When: d.leads, Every: sweepInterval, Step: d.signOnChecker()},
-		lookup.Task(d.drawers.Lookups),
+		lookup.Chore(d.drawers.Lookups),
 	} {
 		d.sessions.work.Go(func() { runner.Run(ctx, t) })
 	}

@@ -84,8 +84,8 @@ func (s *Service) List(ctx context.Context) (all []fax.NodeBackups) {
 	return all
 }
 
-// Start runs the schedule b in tasks until ctx is done. Nil turns backups off.
-func (s *Service) Start(ctx context.Context, b *Settings, digest string, tasks *sync.WaitGroup) {
+// Start runs the schedule b in wg until ctx is done. Nil turns backups off.
+func (s *Service) Start(ctx context.Context, b *Settings, digest string, wg *sync.WaitGroup) {
 	if b == nil {
 		s.current.Store(nil)
 		s.Conditions.Clear(fax.AlarmBackup, "")
@@ -103,7 +103,7 @@ func (s *Service) Start(ctx context.Context, b *Settings, digest string, tasks *
 	})
 	s.Conditions.Watch(fax.AlarmBackup, "", r.Problem)
 	s.current.Store(&running{r, b, series, digest})
-	tasks.Go(func() { r.Run(ctx) })
+	wg.Go(func() { r.Run(ctx) })
 }
 
 // Newest returns the time of this node's newest scheduled backup, or the zero time.

@@ -17,7 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -40,7 +40,7 @@ const (
 	mirrorBatch      = 100              // entries changed per batch
 )
 
-// methodMirror is the RPC of the task.Shared that mirrors the directory.
+// methodMirror is the RPC of the chore.Shared that mirrors the directory.
 const methodMirror = "directory-mirror"
 
 // Config configures New. All fields are required.
@@ -48,36 +48,36 @@ type Config struct {
 	Cluster *cluster.Cluster
 	Changed func([]roaming.Key) // receives the keys of changed entries
 	Problem func() string       // returns a fault of the directory that has its own alarm, or ""
-	Tasks   task.Runner
+	Chores  chore.Runner
 	Log     *slog.Logger
 }
 
 // Mirror copies directories at one node.
 type Mirror struct {
 	Config
-	shared *task.Shared
+	shared *chore.Shared
 }
 
 // New returns a Mirror that has no directory yet.
-func New(cfg Config) *Mirror { return &Mirror{cfg, task.Share(cfg.Cluster, methodMirror)} }
+func New(cfg Config) *Mirror { return &Mirror{cfg, chore.Share(cfg.Cluster, methodMirror)} }
 
-// Start copies d, unless it is nil, periodically in tasks until ctx is done. Only one of the nodes
+// Start copies d, unless it is nil, periodically in wg until ctx is done. Only one of the nodes
 // whose settings have the same digest does so.
-func (m *Mirror) Start(ctx context.Context, d *Directory, country, digest string, tasks *sync.WaitGroup) {
+func (m *Mirror) Start(ctx context.Context, d *Directory, country, digest string, wg *sync.WaitGroup) {
 	m.shared.Offer(digest)
 	if d != nil {
 		located := *d
 		located.country = country
-		tasks.Go(func() { m.run(ctx, &located) })
+		wg.Go(func() { m.run(ctx, &located) })
 	}
 }
 
 func (m *Mirror) run(ctx context.Context, d *Directory) {
 	var wait time.Duration
 	retry := min(d.Every, directoryRetry)
-	m.Tasks.Run(ctx, task.Task{
+	m.Chores.Run(ctx, chore.Chore{
 		Name:  "copy-directory-book",
-		First: max(m.shared.FirstDelay(), task.AtOnce),
+		First: max(m.shared.FirstDelay(), chore.AtOnce),
 		Every: retry,
 		Pace:  func(time.Duration) time.Duration { return wait },
 		Step: func(ctx context.Context) error {
@@ -92,7 +92,7 @@ func (m *Mirror) run(ctx context.Context, d *Directory) {
 			if err == nil {
 				wait = d.Every
 			} else if !m.Cluster.HasQuorum() || m.Problem() != "" {
-				err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
+				err = fmt.Errorf("%w: %w", chore.ErrPostponed, err)
 			}
 			return err
 		},

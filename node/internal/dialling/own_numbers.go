@@ -15,7 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/inside"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -183,9 +183,9 @@ func (s *Service) officeOf(table *Table, now time.Time) ledger.Office {
 	return office
 }
 
-// AnnounceTask keeps the ledger's record of this node's telephone lines up to date. reloaded signals
+// AnnounceChore keeps the ledger's record of this node's telephone lines up to date. reloaded signals
 // a change of the settings.
-func (s *Service) AnnounceTask(reloaded <-chan struct{}) task.Task {
+func (s *Service) AnnounceChore(reloaded <-chan struct{}) chore.Chore {
 	type inputs struct {
 		settings Settings
 		table    *Table
@@ -193,10 +193,10 @@ func (s *Service) AnnounceTask(reloaded <-chan struct{}) task.Task {
 		ways     uint64
 	}
 	var announced inputs
-	return task.Task{
+	return chore.Chore{
 		Name:   "announce-numbers",
 		When:   s.Cluster.HasQuorum,
-		First:  task.AtOnce,
+		First:  chore.AtOnce,
 		Every:  time.Second,
 		Retry:  2 * time.Second,
 		Wake:   s.Cluster.StateChanged,

@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // Timing of the check for neglected faxes.
@@ -21,14 +21,14 @@ const (
 	neglectedSince = 14 * 24 * time.Hour // faxes overdue for longer than this are ignored
 )
 
-// Config holds the dependencies of the tasks.
+// Config holds the dependencies of the chores.
 type Config struct {
 	Cluster *cluster.Cluster
 }
 
-// Tasks returns the periodic checks.
-func (c Config) Tasks() []task.Task {
-	return []task.Task{{
+// Chores returns the periodic checks.
+func (c Config) Chores() []chore.Chore {
+	return []chore.Chore{{
 		Name:  "notify-supervisors",
 		When:  c.Cluster.Leads,
 		Every: neglectedEvery,

@@ -20,8 +20,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/webcert"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
@@ -49,7 +49,7 @@ type Settings struct {
 // Service runs the gateways that create faxes at one node.
 type Service struct {
 	Config
-	polling *task.Shared // of the mailbox
+	polling *chore.Shared // of the mailbox
 }
 
 // New returns a Service, and serves the other nodes' questions about its gateways. It starts none.
@@ -58,7 +58,7 @@ func New(cfg Config) *Service {
 	rpc.Provide(cfg.Cluster, methodGateways, func() []string {
 		return append(mailAddresses(cfg.Settings().Mail), printerAddresses(cfg.IPP)...)
 	})
-	return &Service{cfg, task.Share(cfg.Cluster, methodMailbox)}
+	return &Service{cfg, chore.Share(cfg.Cluster, methodMailbox)}
 }
 
 // methodBridges returns the token names of the HylaFAX bridges that are connected to a node.

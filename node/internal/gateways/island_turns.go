@@ -7,16 +7,16 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // methodIsland returns the alarm mails of an island, or nil from a node with a quorum.
 const methodIsland rpc.Method[rpc.None, *alarm.Island] = "island-mails"
 
-// TurnsTask lets the islands that reach each other share their alarm mails; see alarm.Islands.
-func (s *Mailer) TurnsTask() task.Task {
-	return task.Task{Name: "share-alarm-mails", Every: gatherTime, Step: s.takeTurns}
+// TurnsChore lets the islands that reach each other share their alarm mails; see alarm.Islands.
+func (s *Mailer) TurnsChore() chore.Chore {
+	return chore.Chore{Name: "share-alarm-mails", Every: gatherTime, Step: s.takeTurns}
 }
 
 // LeavesQuorumAlarm reports whether another island has mailed this node's outage, or is due to mail it first.

@@ -16,9 +16,9 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // methodMailbox is the RPC that returns the address of the mailbox that a node is able to read.
@@ -27,11 +27,11 @@ const methodMailbox = "mailbox"
 // listenRetry is the time between attempts to open the mail port.
 const listenRetry = 10 * time.Second
 
-// StartMail runs the SMTP listener and the polling of the mailbox, if m configures them, in tasks until ctx is done.
-func (s *Service) StartMail(ctx context.Context, m *Mail, guard *mailconn.Guard, tasks *sync.WaitGroup) {
+// StartMail runs the SMTP listener and the polling of the mailbox, if m configures them, in wg until ctx is done.
+func (s *Service) StartMail(ctx context.Context, m *Mail, guard *mailconn.Guard, wg *sync.WaitGroup) {
 	peers := s.peerGateways(mailAddresses(m))
 	if peers.own != nil {
-		tasks.Go(func() { peers.run(ctx) })
+		wg.Go(func() { peers.run(ctx) })
 	}
 	g := &mailin.Gateway{
 		Addresses: m.addresses(),
@@ -43,15 +43,15 @@ func (s *Service) StartMail(ctx context.Context, m *Mail, guard *mailconn.Guard,
 	}
 	s.Conditions.Watch(fax.AlarmMail, "refused", g.Untold)
 	if m.IMAP.Addr != "" {
-		tasks.Go(func() { s.pollMailbox(ctx, g, m, guard) })
+		wg.Go(func() { s.pollMailbox(ctx, g, m, guard) })
 	}
 	if m.Listen != "" {
-		s.startMailListener(ctx, m, g, peers, tasks)
+		s.startMailListener(ctx, m, g, peers, wg)
 	}
 }
 
 // startMailListener accepts mail until ctx is done. A port that cannot be opened is retried, with an alarm.
-func (s *Service) startMailListener(ctx context.Context, m *Mail, g *mailin.Gateway, peers *peerGateways, tasks *sync.WaitGroup) {
+func (s *Service) startMailListener(ctx context.Context, m *Mail, g *mailin.Gateway, peers *peerGateways, wg *sync.WaitGroup) {
 	certificate := func(*tls.ClientHelloInfo) (*tls.Certificate, error) { // read each time, so that a renewal needs no restart
 		c, err := tls.LoadX509KeyPair(m.Certificate, m.Key)
 		return &c, err
@@ -71,7 +71,7 @@ func (s *Service) startMailListener(ctx context.Context, m *Mail, g *mailin.Gate
 		return ln, err
 	}
 	ln, err := listen()
-	tasks.Go(func() {
+	wg.Go(func() {
 		for err != nil && ctx.Err() == nil {
 			s.Conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: %v; the node keeps retrying", err))
 			if pause.For(ctx, listenRetry) == nil {
@@ -93,7 +93,7 @@ func (s *Service) startMailListener(ctx context.Context, m *Mail, g *mailin.Gate
 }
 
 // pollMailbox faxes the mail in the mailbox until ctx is done, unless another node does.
-// Idempotency keys prevent duplicate faxes while the task moves.
+// Idempotency keys prevent duplicate faxes while the chore moves.
 func (s *Service) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, guard *mailconn.Guard) {
 	mailbox, address := m.mailbox(), strings.ToLower(m.Mailbox)
 	mailbox.Server.Guard = guard
@@ -173,9 +173,9 @@ func (s *Service) mailTo(ctx context.Context, to fax.MailAccount, e fax.Event) e
 	return s.Cluster.Commit(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
 }
 
-// UpgradeTask proposes ledger.MergeMail as soon as it is due.
-func (s *Service) UpgradeTask() task.Task {
-	return task.Task{Name: "upgrade-mail-queue", When: s.Cluster.Leads, Every: 2 * time.Second, Step: s.mergeMail}
+// UpgradeChore proposes ledger.MergeMail as soon as it is due.
+func (s *Service) UpgradeChore() chore.Chore {
+	return chore.Chore{Name: "upgrade-mail-queue", When: s.Cluster.Leads, Every: 2 * time.Second, Step: s.mergeMail}
 }
 
 func (s *Service) mergeMail(ctx context.Context) error {

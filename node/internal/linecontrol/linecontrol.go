@@ -64,7 +64,7 @@ type Service struct {
 }
 
 // Open starts the lines, which then own their modems, and serves the other nodes' requests about them.
-// The caller runs FollowRelease and the Recorder's task. It closes Lines before it waits for the Recorder.
+// The caller runs FollowRelease and the Recorder's chore. It closes Lines before it waits for the Recorder.
 func Open(cfg Config) (_ *Service, err error) {
 	s := &Service{Config: cfg}
 	c, table := cfg.Cluster, cfg.Dialling.Table()

@@ -9,16 +9,16 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // maxQuiet is how long a trunk with DAILYPROOF may lack evidence about outside calls. It spans a long weekend.
 const maxQuiet = 5 * 24 * time.Hour
 
-// Task returns the task that repeats the proof of each trunk with DAILYPROOF, and reports its failure.
+// Chore returns the chore that repeats the proof of each trunk with DAILYPROOF, and reports its failure.
 // All servers of a trunk run it, and the ledger lets one of them start the proof.
-func (s *Service) Task() task.Task {
-	return task.Task{Name: "prove-trunks", First: task.AtOnce, Every: 20 * time.Second, Step: s.repeatDaily}
+func (s *Service) Chore() chore.Chore {
+	return chore.Chore{Name: "prove-trunks", First: chore.AtOnce, Every: 20 * time.Second, Step: s.repeatDaily}
 }
 
 func (s *Service) repeatDaily(ctx context.Context) error {

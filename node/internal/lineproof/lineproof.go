@@ -37,15 +37,15 @@ type Service struct {
 	running context.Context // ends with Close
 	stop    context.CancelFunc
 	work    sync.WaitGroup
-	alarmed []string // the lines with a raised fault; owned by the task
-	// blankSince is when the task first found a trunk with a daily proof but no claims, as after an upgrade.
+	alarmed []string // the lines with a raised fault; owned by the chore
+	// blankSince is when the chore first found a trunk with a daily proof but no claims, as after an upgrade.
 	blankSince map[string]fax.Millis
 
 	mu    sync.Mutex
 	parts map[string]*part // the latest of each local line
 }
 
-// Open returns a Service that serves the other nodes. The caller must run its Task.
+// Open returns a Service that serves the other nodes. The caller must run its Chore.
 func Open(cfg Config) *Service {
 	s := &Service{Config: cfg, parts: map[string]*part{}, blankSince: map[string]fax.Millis{}}
 	s.running, s.stop = context.WithCancel(context.Background())

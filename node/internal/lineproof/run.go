@@ -11,8 +11,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
@@ -72,7 +72,7 @@ func (s *Service) servePart(_ context.Context, _ string, q request) (calls.Proof
 
 // Prove starts a proof, and returns it as it begins.
 func (s *Service) Prove(ctx context.Context, name, outside, site string) (calls.Proof, error) {
-	task.Await(ctx, openingTime, func() bool {
+	chore.Await(ctx, openingTime, func() bool {
 		all, _ := s.Trunks.List() // the next read reports the error
 		return !slices.ContainsFunc(all, func(t trunkstate.Trunk) bool { return t.State == trunkstate.Unused })
 	})

@@ -16,7 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // faultTime is how long a failure counts at least. It exceeds the default delay of an alarm.
@@ -50,7 +50,7 @@ type fault struct {
 	probe query // has the parameters of the failed request, with made-up values
 }
 
-// New returns a Service. The caller must run the Task for it.
+// New returns a Service. The caller must run the Chore for it.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg:        cfg,
@@ -89,7 +89,7 @@ func Open(s *Service, t fax.FilingDestination) (*Source, error) {
 	return src, err
 }
 
-// raise reports that a request has failed, until the Task finds that a similar one succeeds.
+// raise reports that a request has failed, until the Chore finds that a similar one succeeds.
 func (s *Service) raise(destination string, failed query, cause error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -97,9 +97,9 @@ func (s *Service) raise(destination string, failed query, cause error) {
 	s.cfg.Conditions.Raise(fax.AlarmLookup, destination, lookupFailed.With(s.cfg.Node, destination).String()+": "+cause.Error())
 }
 
-// Task returns the housekeeping that ends the alarm of a lookup, even if no clerk tries it again.
-func Task(s *Service) task.Task {
-	return task.Task{Name: "recheck-lookups", Every: faultTime / 2, Step: s.recheck}
+// Chore returns the housekeeping that ends the alarm of a lookup, even if no clerk tries it again.
+func Chore(s *Service) chore.Chore {
+	return chore.Chore{Name: "recheck-lookups", Every: faultTime / 2, Step: s.recheck}
 }
 
 func (s *Service) recheck(ctx context.Context) error {

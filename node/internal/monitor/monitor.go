@@ -23,10 +23,10 @@ import (
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/expiry"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
@@ -77,7 +77,7 @@ func watchDisk(conditions *alarm.Conditions, node string, health func() position
 	conditions.Watch(fax.AlarmDisk, "inodes", func() string { return health().Inodes(node) })
 }
 
-// New returns a Monitor, and serves this node's faults to the leader. The caller must run its Tasks.
+// New returns a Monitor, and serves this node's faults to the leader. The caller must run its Chores.
 func New(cfg Config) *Monitor {
 	m := &Monitor{Config: cfg, documents: newDocumentAudit(cfg.Cluster)}
 	rpc.Provide(m.Cluster, methodFaults, m.Faults)
@@ -89,9 +89,9 @@ func New(cfg Config) *Monitor {
 	return m
 }
 
-// Tasks returns the periodic checks.
-func (m *Monitor) Tasks() []task.Task {
-	return []task.Task{
+// Chores returns the periodic checks.
+func (m *Monitor) Chores() []chore.Chore {
+	return []chore.Chore{
 		{Name: "watch-processor", Every: pulseInterval, Step: m.pulse},
 		{Name: "watch-disk", Every: surveyInterval, Step: m.noteUnstored},
 		{Name: "report-alarms", Every: surveyInterval, Step: m.check},
@@ -241,7 +241,7 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 			return audited.Conclusive
 		}
 		if _, down := s.Faults[fax.AlarmSource{Kind: fax.AlarmNode, Node: source.Node}]; down && source.Kind == fax.AlarmHousekeeping {
-			return true // its tasks have stopped, or have moved here with the leadership
+			return true // its chores have stopped, or have moved here with the leadership
 		}
 		return silent[source.Node] == nil // includes removed nodes
 	}

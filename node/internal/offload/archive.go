@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // idleTime is how long a copy stays after it was stored or fetched: its new record may be on the
@@ -109,7 +109,7 @@ func (a *archiver) drop(ctx context.Context, hashes []string) error {
 		return nil
 	}
 	if h := a.probe(ctx); !h.safe() {
-		return fmt.Errorf("%w: %s", task.ErrPostponed, h.problem())
+		return fmt.Errorf("%w: %s", chore.ErrPostponed, h.problem())
 	}
 	idleSince := time.Now().Add(-min(a.Age, idleTime))
 	if err := a.cluster.Fresh(ctx); err != nil {

@@ -22,16 +22,16 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
 	tick       = 2 * time.Second
-	restFactor = 10 // a task rests this many times as long as it worked, up to maxRest
+	restFactor = 10 // a chore rests this many times as long as it worked, up to maxRest
 	maxRest    = 10 * time.Minute
 	maxBackoff = time.Minute
-	transfers  = 8 // in parallel, per task
+	transfers  = 8 // in parallel, per chore
 
 	// batchTime limits the requests for a batch. After settleTime none of them can still take effect:
 	// S3 rejects a signature after 15 minutes, and the remainder allows for the nodes' clocks.
@@ -71,24 +71,24 @@ func New(c *cluster.Cluster, settings Settings, log *slog.Logger) *Service {
 }
 
 // Run works until ctx is done.
-func (s *Service) Run(ctx context.Context, r task.Runner) {
-	var tasks sync.WaitGroup
-	defer tasks.Wait()
+func (s *Service) Run(ctx context.Context, r chore.Runner) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	if s.Bucket != nil {
-		tasks.Go(func() { s.keepCounter(ctx, r) })
-		tasks.Go(func() { r.Run(ctx, s.task("archive-objects", (&archiver{Service: s}).step)) })
-		tasks.Go(func() { r.Run(ctx, s.task("recall-objects", (&recaller{Service: s}).step)) })
-		tasks.Go(func() { r.Run(ctx, s.task("verify-objects", (&sampler{Service: s}).step)) })
-		tasks.Go(func() { r.Run(ctx, s.task("compare-objects", (&comparer{Service: s}).step)) })
-		tasks.Go(func() { r.Run(ctx, s.task("delete-objects", s.purge)) })
+		wg.Go(func() { s.keepCounter(ctx, r) })
+		wg.Go(func() { r.Run(ctx, s.chore("archive-objects", (&archiver{Service: s}).step)) })
+		wg.Go(func() { r.Run(ctx, s.chore("recall-objects", (&recaller{Service: s}).step)) })
+		wg.Go(func() { r.Run(ctx, s.chore("verify-objects", (&sampler{Service: s}).step)) })
+		wg.Go(func() { r.Run(ctx, s.chore("compare-objects", (&comparer{Service: s}).step)) })
+		wg.Go(func() { r.Run(ctx, s.chore("delete-objects", s.purge)) })
 	}
 	s.watch(ctx)
 }
 
-// task returns a task that runs while the node has a quorum and the store works.
-func (s *Service) task(name string, step func(context.Context, objectstore.Folder) error) task.Task {
+// chore returns a chore that runs while the node has a quorum and the store works.
+func (s *Service) chore(name string, step func(context.Context, objectstore.Folder) error) chore.Chore {
 	usable := func(h *health) bool { _, alone := s.cluster.Alone(); return !alone && h.Folder != "" && h.err == nil }
-	return task.Task{Name: name, Kind: fax.AlarmStorage, Every: tick, Retry: maxBackoff,
+	return chore.Chore{Name: name, Kind: fax.AlarmStorage, Every: tick, Retry: maxBackoff,
 		When: func() bool { return usable(s.health.Load()) },
 		Pace: func(took time.Duration) time.Duration { return min(max(tick, restFactor*took), maxRest) },
 		Step: func(ctx context.Context) error {

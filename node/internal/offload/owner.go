@@ -9,8 +9,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -36,9 +36,9 @@ type keeper struct {
 }
 
 // keepCounter runs a keeper until ctx is done.
-func (s *Service) keepCounter(ctx context.Context, r task.Runner) {
+func (s *Service) keepCounter(ctx context.Context, r chore.Runner) {
 	k := &keeper{Service: s}
-	r.Run(ctx, task.Task{Name: "keep-counter", Kind: fax.AlarmStorage, First: task.AtOnce, Every: tick, Step: k.step,
+	r.Run(ctx, chore.Chore{Name: "keep-counter", Kind: fax.AlarmStorage, First: chore.AtOnce, Every: tick, Step: k.step,
 		When: func() bool { return s.cluster.IsLeader() || !s.judged.Load() || s.cluster.Moved() }})
 	k.resign(context.WithoutCancel(ctx))
 }

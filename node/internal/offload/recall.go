@@ -11,8 +11,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // recaller copies documents back to the nodes. Each node takes those that placement gives to it.
@@ -72,7 +72,7 @@ func (r *recaller) copyBack(ctx context.Context, hash string) error {
 	}
 	defer content.Close()
 	if _, _, err = documents.Put(ctx, content); err == nil && !documents.Replicated(ctx, hash) {
-		return fmt.Errorf("%w: a node that should store the documents is down or full", task.ErrPostponed)
+		return fmt.Errorf("%w: a node that should store the documents is down or full", chore.ErrPostponed)
 	}
 	return err
 }

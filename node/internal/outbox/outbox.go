@@ -20,12 +20,12 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/faxfile"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -62,7 +62,7 @@ type Outbox struct {
 	leads    bool
 }
 
-// Open starts delivering. The caller must run the Tasks.
+// Open starts delivering. The caller must run the Chores.
 func Open(cfg Config) (_ *Outbox, err error) {
 	c := cfg.Cluster
 	o := &Outbox{Config: cfg, spooler: delivery.Spooler{Node: c.Name()}, lastUp: map[string]time.Time{}}
@@ -96,9 +96,9 @@ func Open(cfg Config) (_ *Outbox, err error) {
 // Close stops delivering.
 func (o *Outbox) Close() { o.runner.Close() }
 
-// Tasks returns the housekeeping of the queue.
-func (o *Outbox) Tasks() []task.Task {
-	return []task.Task{
+// Chores returns the housekeeping of the queue.
+func (o *Outbox) Chores() []chore.Chore {
+	return []chore.Chore{
 		{Name: "watch-printing", Every: spoolerInterval, Step: o.checkSpooler},
 		{Name: "move-deliveries", Every: handoverInterval, Step: o.handOverDeliveries},
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/cabinet"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // Pacing of the passes over the users' faxes.
@@ -32,14 +32,14 @@ type Config struct {
 	Changed func() (changed <-chan struct{}, stop func())
 	// Prefetch caches exactly the given documents, the first ones if not all fit.
 	Prefetch func(ctx context.Context, wanted []fax.Document) (complete bool, err error)
-	Tasks    task.Runner
+	Chores   chore.Runner
 }
 
 // Run keeps the cache up to date until ctx is done.
 func (c Config) Run(ctx context.Context) {
 	defer c.Users.save() // after an error, the next requests fill the list again
 	var next time.Duration
-	c.Tasks.Run(ctx, task.Task{Name: "cache-open-faxes", First: task.AtOnce, Every: retryAfter, Wake: c.Changed, Signal: c.Users.added,
+	c.Chores.Run(ctx, chore.Chore{Name: "cache-open-faxes", First: chore.AtOnce, Every: retryAfter, Wake: c.Changed, Signal: c.Users.added,
 		Pace: func(time.Duration) time.Duration { return next },
 		Step: func(ctx context.Context) error {
 			begun := time.Now()

@@ -18,7 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/modem"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 const (
@@ -63,7 +63,7 @@ type QueueReader struct {
 	Load    func(context.Context, fax.Document) (*fax.Reading, error)
 	Put     func(context.Context, io.Reader) (fax.Document, int, error)
 	Log     *slog.Logger
-	Tasks   task.Runner
+	Chores  chore.Runner
 
 	busy  sync.Map  // IDs of the faxes that a runner has; a lease excludes only other nodes
 	cache pageCache // a QueueReader has one Read, and so one set of languages
@@ -74,11 +74,11 @@ type QueueReader struct {
 func (w *QueueReader) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	repeat := func(t task.Task) {
-		t.First, t.Every, t.Wake = task.AtOnce, MaxPause, w.Changed
-		running.Go(func() { w.Tasks.Run(ctx, t) })
+	repeat := func(t chore.Chore) {
+		t.First, t.Every, t.Wake = chore.AtOnce, MaxPause, w.Changed
+		running.Go(func() { w.Chores.Run(ctx, t) })
 	}
-	repeat(task.Task{Name: "offer-reading", Step: w.offer})
+	repeat(chore.Chore{Name: "offer-reading", Step: w.offer})
 	if w.Read == nil {
 		return
 	}
@@ -92,7 +92,7 @@ func (w *QueueReader) Run(ctx context.Context) {
 		if r.shared {
 			r.slots = make(chan struct{}, parallelFaxes(runtime.GOMAXPROCS(0), runtime.NumCPU()))
 		}
-		repeat(task.Task{Name: name, Step: r.step, Pace: func(time.Duration) time.Duration { return r.pause }})
+		repeat(chore.Chore{Name: name, Step: r.step, Pace: func(time.Duration) time.Duration { return r.pause }})
 	}
 	for pause.For(ctx, time.Minute) == nil {
 		w.cache.eraseDeleted(w.Ledger.NamesDocument)

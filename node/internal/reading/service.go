@@ -14,8 +14,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Service runs the QueueReader of one node, and lets deliveries wait for its results. All fields are required.
@@ -24,7 +24,7 @@ type Service struct {
 	Faxes      faxstore.Store
 	Routing    filing.Config // routes the faxes whose rules wait for their text
 	Conditions *alarm.Conditions
-	Tasks      task.Runner
+	Chores     chore.Runner
 	Log        *slog.Logger
 }
 
@@ -35,20 +35,20 @@ func (s *Service) Run(ctx context.Context, settings Settings) {
 	}
 }
 
-// RoutingTask routes the faxes whose text has arrived or is overdue.
-func (s *Service) RoutingTask() task.Task {
+// RoutingChore routes the faxes whose text has arrived or is overdue.
+func (s *Service) RoutingChore() chore.Chore {
 	c := s.Cluster
 	load := func(ctx context.Context, doc fax.Document) (*fax.Reading, error) {
 		r, err := s.Faxes.LoadReading(ctx, doc)
 		if err != nil { // its nodes may be down; when the rule's wait ends, the fax is routed without it
-			err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
+			err = fmt.Errorf("%w: %w", chore.ErrPostponed, err)
 		}
 		return r, err
 	}
-	return task.Task{
+	return chore.Chore{
 		Name:  "route-by-text",
 		When:  func() bool { return c.IsLeader() || c.IsIsland() },
-		First: task.AtOnce,
+		First: chore.AtOnce,
 		Every: MaxPause,
 		Wake:  c.StateChanged,
 		Step:  func(ctx context.Context) error { return s.Routing.RouteAwaited(ctx, c.Name(), load) },
@@ -70,7 +70,7 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 		Open:    s.shownPages,
 		Load:    s.Faxes.LoadReading,
 		Log:     s.Log,
-		Tasks:   s.Tasks,
+		Chores:  s.Chores,
 		OnRead:  s.linkAnswer,
 		Settled: s.Routing.Settled,
 		Suited:  s.suited,

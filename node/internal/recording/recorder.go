@@ -25,7 +25,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/durable"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 const (
@@ -96,9 +96,9 @@ func Open(cfg Config) *Recorder {
 // Wait returns when the recordings of all calls are on disk.
 func (r *Recorder) Wait() { r.writing.Wait() }
 
-// Task deletes old recordings and those of deleted faxes.
-func (r *Recorder) Task() task.Task {
-	return task.Task{Name: "delete-recordings", First: task.AtOnce, Every: time.Minute, Step: func(context.Context) error { return r.sweep() }}
+// Chore deletes old recordings and those of deleted faxes.
+func (r *Recorder) Chore() chore.Chore {
+	return chore.Chore{Name: "delete-recordings", First: chore.AtOnce, Every: time.Minute, Step: func(context.Context) error { return r.sweep() }}
 }
 
 func (r *Recorder) sweep() (failure error) {

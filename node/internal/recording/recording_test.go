@@ -16,7 +16,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/modem"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -60,7 +60,7 @@ func TestEndsByItself(t *testing.T) {
 
 		os.Remove(filepath.Join(cfg.Dir, "e", indexFile)) // as after a crash
 		r := Open(cfg)
-		go task.Runner{}.Run(t.Context(), r.Task())
+		go chore.Runner{}.Run(t.Context(), r.Chore())
 		for _, want := range []int{1, 0} {
 			if left, _ := filepath.Glob(filepath.Join(cfg.Dir, "?")); len(left) != want || len(r.all()) != want {
 				t.Errorf("%v are left, want %d", left, want)

@@ -13,7 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // DraftClock protects drafts from a wrong date. The ledger's retention clock cannot, because it
@@ -51,12 +51,12 @@ func (c DraftClock) Observe(now fax.Millis) (trusted bool, err error) {
 }
 
 const (
-	DraftInterval       = 10 * time.Minute // between the steps of DraftTask
+	DraftInterval       = 10 * time.Minute // between the steps of DraftChore
 	maxDraftClockOffset = time.Hour        // from the other nodes, as for retention
 )
 
-// DraftTask records the date in dir, the node's directory, and on the leader deletes expired drafts.
-func (c Config) DraftTask(dir string) task.Task {
+// DraftChore records the date in dir, the node's directory, and on the leader deletes expired drafts.
+func (c Config) DraftChore(dir string) chore.Chore {
 	clock, first := DraftClock{Path: filepath.Join(dir, "date.json")}, true
 	step := func(ctx context.Context) error {
 		now := fax.At(time.Now())
@@ -67,7 +67,7 @@ func (c Config) DraftTask(dir string) task.Task {
 		first = false
 		return err
 	}
-	return task.Task{Name: "delete-expired-drafts", First: task.AtOnce, Every: DraftInterval, Retry: time.Minute, Step: step}
+	return chore.Chore{Name: "delete-expired-drafts", First: chore.AtOnce, Every: DraftInterval, Retry: time.Minute, Step: step}
 }
 
 func (c Config) expireDrafts(ctx context.Context, now fax.Millis) error {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // The manual promises that the text of a deleted fax is gone after an hour, which must cover
@@ -37,12 +37,12 @@ type Eraser struct {
 	DropCalls func(deleted func(faxID string) bool) error
 }
 
-// LedgerTask erases the traces in the replicated state: soon after a deletion, and periodically
+// LedgerChore erases the traces in the replicated state: soon after a deletion, and periodically
 // for those that appear later.
-func (e Eraser) LedgerTask() task.Task {
+func (e Eraser) LedgerChore() chore.Chore {
 	version := uint64(math.MaxUint64) // of the last complete pass; none yet
 	var last time.Time
-	return task.Task{Name: "erasure/ledger", Kind: fax.AlarmDisk, When: e.Leads, Every: deletionCheck, Retry: retryDelay,
+	return chore.Chore{Name: "erasure/ledger", Kind: fax.AlarmDisk, When: e.Leads, Every: deletionCheck, Retry: retryDelay,
 		Pace: func(took time.Duration) time.Duration { return min(max(deletionCheck, restFactor*took), cleanInterval) },
 		Step: func(ctx context.Context) error {
 			current, begun := e.Ledger.DeletionVersion(), time.Now()
@@ -72,9 +72,9 @@ func (e Eraser) eraseTraces(ctx context.Context, version uint64) error {
 	return nil
 }
 
-// FilesTask cleans this node's own files.
-func (e Eraser) FilesTask() task.Task {
-	return task.Task{Name: "erasure/files", Kind: fax.AlarmDisk, First: firstClean, Every: cleanInterval, Retry: retryDelay, Step: e.cleanFiles}
+// FilesChore cleans this node's own files.
+func (e Eraser) FilesChore() chore.Chore {
+	return chore.Chore{Name: "erasure/files", Kind: fax.AlarmDisk, First: firstClean, Every: cleanInterval, Retry: retryDelay, Step: e.cleanFiles}
 }
 
 func (e Eraser) cleanFiles(ctx context.Context) error {

@@ -14,7 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // A fax that was deleted before a node leads is erased once it does, and later ones at once.
@@ -40,7 +40,7 @@ func TestErasureWaitsForTheLeader(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer synctest.Wait()
 		defer cancel()
-		go task.Runner{}.Run(ctx, Eraser{Ledger: o.Ledger, Leads: leads.Load, Propose: o.Propose}.LedgerTask())
+		go chore.Runner{}.Run(ctx, Eraser{Ledger: o.Ledger, Leads: leads.Load, Propose: o.Propose}.LedgerChore())
 
 		commentAndDelete("before")
 		expect(time.Hour, true)
@@ -60,7 +60,7 @@ func TestFilesAreCleanedPeriodically(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer synctest.Wait()
 		defer cancel()
-		go task.Runner{Log: o.Log, Conditions: &faults}.Run(ctx, Eraser{Ledger: o.Ledger,
+		go chore.Runner{Log: o.Log, Conditions: &faults}.Run(ctx, Eraser{Ledger: o.Ledger,
 			DropCalls: func(deleted func(string) bool) error {
 				if !deleted("gone") || deleted("kept") {
 					t.Error("the wrong calls are dropped")
@@ -73,7 +73,7 @@ func TestFilesAreCleanedPeriodically(t *testing.T) {
 				}
 				return nil
 			},
-		}.FilesTask())
+		}.FilesChore())
 		expect := func(after time.Duration, want int32, alarm bool) {
 			t.Helper()
 			time.Sleep(after)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 	commitTimeout  = time.Minute
 )
 
-// Config holds the dependencies of Tasks.
+// Config holds the dependencies of Chores.
 type Config struct {
 	Node      string
 	Ledger    *ledger.Ledger
@@ -40,9 +40,9 @@ type Config struct {
 	Log         *slog.Logger
 }
 
-// Tasks returns the hourly work. Archiving and compaction write large files, so they are not retried sooner.
-func (c Config) Tasks() []task.Task {
-	return []task.Task{
+// Chores returns the hourly work. Archiving and compaction write large files, so they are not retried sooner.
+func (c Config) Chores() []chore.Chore {
+	return []chore.Chore{
 		{Name: "delete-expired-records", Every: interval, Retry: retryInterval, When: c.leadsOnTime, Step: c.sweep},
 		{Name: "expire-deletion-markers", Every: interval, Retry: retryInterval, When: c.HasQuorum, Step: (&tombstones{Config: c}).expire},
 		{Name: "archive-activity", Every: interval, When: c.leadsOnTime, Step: c.archive},

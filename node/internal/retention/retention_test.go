@@ -23,8 +23,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger/ledgertest"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/segments/segmentstest"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -83,8 +83,8 @@ func (o *office) send(id string, doc fax.Document) {
 
 func (o *office) run() {
 	var done sync.WaitGroup
-	for _, t := range o.Tasks() {
-		done.Go(func() { task.Runner{}.Run(o.t.Context(), t) })
+	for _, t := range o.Chores() {
+		done.Go(func() { chore.Runner{}.Run(o.t.Context(), t) })
 	}
 	o.t.Cleanup(done.Wait)
 }

@@ -38,7 +38,7 @@ func TestLedgerLevelsOff(t *testing.T) {
 				for n := range rounds {
 					o.work(n)
 					time.Sleep(3 * day)
-					for _, hourly := range o.Tasks() {
+					for _, hourly := range o.Chores() {
 						if err := hourly.Step(t.Context()); err != nil {
 							t.Fatalf("%s: %v", hourly.Name, err)
 						}

@@ -13,9 +13,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
@@ -153,7 +153,7 @@ func (t *trial) backup(ctx context.Context) {
 		s = t.Backups.Scheduler(t.cfg.Digests["BACKUP"])
 		return s != nil
 	}
-	if !task.Await(ctx, trialTimeout, started) {
+	if !chore.Await(ctx, trialTimeout, started) {
 		t.add(fax.StepFailed, "a backup with the earlier settings has not stopped; check the disk of its folder")
 		return
 	}

@@ -11,22 +11,22 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const interval = 10 * time.Second
 
-// Config holds the dependencies of the tasks.
+// Config holds the dependencies of the chores.
 type Config struct {
 	Cluster  *cluster.Cluster
 	Settings *nodesettings.Store
 }
 
-// Tasks returns the work of the leader.
-func (c Config) Tasks() []task.Task {
+// Chores returns the work of the leader.
+func (c Config) Chores() []chore.Chore {
 	var recorded uint64 // ledger.Ways after the last success, plus one
-	record := task.Task{
+	record := chore.Chore{
 		Name:  "record-sites",
 		When:  c.Cluster.Leads,
 		Every: interval,
@@ -44,7 +44,7 @@ func (c Config) Tasks() []task.Task {
 			return err
 		},
 	}
-	return []task.Task{record, {Name: "assign-area-codes", When: c.Cluster.Leads, Every: interval, Step: c.confineSettings}}
+	return []chore.Chore{record, {Name: "assign-area-codes", When: c.Cluster.Leads, Every: interval, Step: c.confineSettings}}
 }
 
 // recordSites stores each site with its servers. A removed server first leaves its trunks and location to its site.

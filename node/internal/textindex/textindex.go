@@ -13,7 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/search"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 	batchesPerUpdate = 8       // bounds the time for which a backlog delays new faxes and removals
 )
 
-// Config holds the dependencies of Task.
+// Config holds the dependencies of Chore.
 type Config struct {
 	Ledger *ledger.Ledger
 	Index  *search.TextIndex
@@ -47,10 +47,10 @@ type updater struct {
 	retried, removed time.Time
 }
 
-// Task returns the task that updates the index.
-func (c Config) Task() task.Task {
+// Chore returns the chore that updates the index.
+func (c Config) Chore() chore.Chore {
 	u := &updater{Config: c}
-	return task.Task{Name: "index-text", First: task.AtOnce, Every: retryAfter, Retry: retryAfter, Wake: c.Changed, Step: u.step, Pace: func(time.Duration) time.Duration {
+	return chore.Chore{Name: "index-text", First: chore.AtOnce, Every: retryAfter, Retry: retryAfter, Wake: c.Changed, Step: u.step, Pace: func(time.Duration) time.Duration {
 		if len(u.missing) > 0 {
 			return minPause
 		}

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Settled returns a line of this node once it is open with the latest committed settings.
@@ -45,7 +45,7 @@ func (s *Set) Scoped(edits []fax.SettingEdit) (scoped []fax.SettingEdit) {
 
 // awaitSettings waits until the trunk of a line has been opened with the settings in force.
 func (s *Set) awaitSettings(ctx context.Context, line string) (state openState, err error) {
-	current := task.Await(ctx, settleTime, func() bool {
+	current := chore.Await(ctx, settleTime, func() bool {
 		digest, _ := s.Settings().digest(line)
 		state = s.state(line)
 		return state.digest == digest && !state.retiring

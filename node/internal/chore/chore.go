@@ -1,5 +1,5 @@
-// Package task repeats a node's housekeeping, and raises an alarm while a task keeps failing.
-package task
+// Package chore repeats a node's housekeeping, and raises an alarm while a chore keeps failing.
+package chore
 
 import (
 	"cmp"
@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// AtOnce is the First of a task that runs at the start.
+	// AtOnce is the First of a chore that runs at the start.
 	AtOnce = time.Nanosecond
 	// Patience is the time for which all steps must fail before the alarm.
 	Patience = time.Minute
-	// wakePause limits the rate of steps, however often a task is woken.
+	// wakePause limits the rate of steps, however often a chore is woken.
 	wakePause = 200 * time.Millisecond
 )
 
@@ -30,13 +30,13 @@ var ErrPostponed = errors.New("postponed")
 
 var keepsFailing = fax.DeclareMessage("task-failing", "the task %s of node %s keeps failing")
 
-// Task is periodic work. Only Name, Every and Step are required.
-type Task struct {
+// Chore is periodic work, which alarms and the manual call a background task. Only Name, Every and Step are required.
+type Chore struct {
 	Name string        // the subject of the alarm, such as "delete-expired-drafts"
 	Kind fax.AlarmKind // default: fax.AlarmHousekeeping
 	// Step does the work that is due, including any that has failed before.
 	Step func(context.Context) error
-	// When reports whether the task is this node's to do now, for example because it leads.
+	// When reports whether the chore is this node's to do now, for example because it leads.
 	// Otherwise there are no steps and no alarm. When must not block.
 	When func() bool
 
@@ -49,21 +49,21 @@ type Task struct {
 	Signal <-chan struct{} // ends any wait
 }
 
-// Runner runs the tasks of one node. With the zero value, failures are only logged.
+// Runner runs the chores of one node. With the zero value, failures are only logged.
 type Runner struct {
 	Node       string
 	Log        *slog.Logger
 	Conditions *alarm.Conditions
-	Excused    func() bool // reports a fault that explains any failure, such as a full disk; must not block
-	Adjust     func(*Task) // lets a test see and change each task
+	Excused    func() bool  // reports a fault that explains any failure, such as a full disk; must not block
+	Adjust     func(*Chore) // lets a test see and change each chore
 }
 
 // Run repeats t until ctx is done.
-func (r Runner) Run(ctx context.Context, t Task) {
+func (r Runner) Run(ctx context.Context, t Chore) {
 	if r.Adjust != nil {
 		r.Adjust(&t)
 	}
-	s := &state{Runner: r, Task: t}
+	s := &state{Runner: r, Chore: t}
 	if kind := cmp.Or(t.Kind, fax.AlarmHousekeeping); r.Conditions != nil {
 		r.Conditions.Watch(kind, t.Name, s.fault)
 		defer r.Conditions.Clear(kind, t.Name)
@@ -91,7 +91,7 @@ func (r Runner) Run(ctx context.Context, t Task) {
 }
 
 // sleep waits for d or an event, and reports whether ctx is still active.
-func (t Task) sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+func (t Chore) sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
 	begun := time.Now()
 	select {
 	case <-time.After(d):
@@ -103,10 +103,10 @@ func (t Task) sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) 
 	return ctx.Err() == nil
 }
 
-// state tracks the failures of a running task.
+// state tracks the failures of a running chore.
 type state struct {
 	Runner
-	Task
+	Chore
 	since, logged time.Time              // of the first failure in a row, and of the last log entry
 	cause         atomic.Pointer[string] // nil unless the failure has lasted
 }

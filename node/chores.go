@@ -4,18 +4,18 @@ import (
 	"context"
 	"sync"
 
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 )
 
 // repeat runs housekeeping until Close.
-func (n *Node) repeat(tasks ...task.Task) {
-	for _, t := range tasks {
-		n.background(func(ctx context.Context) { n.tasks.Run(ctx, t) })
+func (n *Node) repeat(chores ...chore.Chore) {
+	for _, t := range chores {
+		n.background(func(ctx context.Context) { n.chores.Run(ctx, t) })
 	}
 }
 
-// tasksExcused reports a fault that makes any task fail, and has its own alarm.
-func (n *Node) tasksExcused() bool {
+// choresExcused reports a fault that makes any chore fail, and has its own alarm.
+func (n *Node) choresExcused() bool {
 	return n.cluster.Resting(n.Name()) || n.cluster.ReleaseFault() != ""
 }
 

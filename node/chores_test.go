@@ -21,21 +21,21 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
 
-// taskFaults records the tasks that nodes start, and makes them frequent. While failing is set, each
+// choreFaults records the chores that nodes start, and makes them frequent. While failing is set, each
 // step fails after its work.
-type taskFaults struct {
+type choreFaults struct {
 	failing atomic.Bool
-	tasks   sync.Map // name -> task.Task, as registered
+	chores  sync.Map // name -> chore.Chore, as registered
 }
 
-func (f *taskFaults) adjust(t *task.Task) {
+func (f *choreFaults) adjust(t *chore.Chore) {
 	const often = 10 * time.Second
-	f.tasks.Store(t.Name, *t)
+	f.chores.Store(t.Name, *t)
 	step := t.Step
 	t.First, t.Every, t.Retry, t.Pace = min(t.First, often), min(t.Every, often), min(t.Retry, often), nil
 	t.Step = func(ctx context.Context) error {
@@ -46,15 +46,15 @@ func (f *taskFaults) adjust(t *task.Task) {
 	}
 }
 
-func TestEveryTaskRaisesItsAlarm(t *testing.T) {
-	var faults taskFaults
+func TestEveryChoreRaisesItsAlarm(t *testing.T) {
+	var faults choreFaults
 	_, manual, _ := strings.Cut(string(must(os.ReadFile("../docs/operate/alarms.md"))(t)), "| task |")
 	var documented []string
 	for _, m := range regexp.MustCompile("[|,] `([a-z-]+)`").FindAllStringSubmatch(manual, -1) {
 		documented = append(documented, m[1])
 	}
 	inVirtualTime(t, testCluster{lone: true, alter: func(_ string, c *Config) {
-		c.adjustTask, c.ObjectStore.Bucket = faults.adjust, &storetest.Bucket{}
+		c.adjustChore, c.ObjectStore.Bucket = faults.adjust, &storetest.Bucket{}
 		c.Directory = &Directory{Source: staffList("anna"), Book: "Staff", Every: time.Hour}
 		c.Reading.Simulated = func(context.Context, modem.Page) (fax.PageReading, error) { return fax.PageReading{}, nil }
 	}}, func(t *testing.T, w *testCluster) {
@@ -62,16 +62,16 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 		must(n.cluster.Propose(t.Context(), ledger.PutBook{ID: "staff1", Name: "Staff", By: "admin", Node: "north"}))(t)
 		time.Sleep(15 * time.Second) // until the book has been copied
 		faults.failing.Store(true)
-		time.Sleep(task.Patience - time.Second)
+		time.Sleep(chore.Patience - time.Second)
 		if early := n.monitor.Faults(); len(early) > 0 {
 			t.Errorf("brief failures count as faults: %+v", early)
 		}
-		tasks := map[fax.AlarmSource]task.Task{}
+		chores := map[fax.AlarmSource]chore.Chore{}
 		var housekeeping []string
-		for _, v := range faults.tasks.Range {
-			one := v.(task.Task)
+		for _, v := range faults.chores.Range {
+			one := v.(chore.Chore)
 			source := fax.AlarmSource{Kind: cmp.Or(one.Kind, fax.AlarmHousekeeping), Node: "north", Subject: one.Name}
-			if tasks[source] = one; source.Kind == fax.AlarmHousekeeping {
+			if chores[source] = one; source.Kind == fax.AlarmHousekeeping {
 				housekeeping = append(housekeeping, one.Name)
 			}
 			if a := awaitAlarm(t, admin, source, true); !strings.Contains(a.Text, one.Name) || !strings.HasSuffix(a.Text, "injected fault") {
@@ -83,12 +83,12 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 			t.Errorf("the node runs\n%q, but alarms.md lists\n%q", housekeeping, documented)
 		}
 		faults.failing.Store(false)
-		for source := range tasks {
+		for source := range chores {
 			awaitAlarm(t, admin, source, false)
 		}
 
 		faults.failing.Store(true)
-		time.Sleep(task.Patience + 15*time.Second)
+		time.Sleep(chore.Patience + 15*time.Second)
 		w.stop("north")
 		for _, f := range n.conditions.Current() {
 			if strings.Contains(f.Text, "injected fault") {
@@ -102,7 +102,7 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 			"free-single-logins", "find-lost-documents", "delete-expired-drafts", "report-alarms", "delete-objects", "compare-objects", // need the leadership
 			"announce-numbers", "move-deliveries", "read-codes", "read-awaited-text", "read-text", // need a quorum
 		}
-		for _, one := range tasks {
+		for _, one := range chores {
 			if err := one.Step(t.Context()); err == nil && !slices.Contains(idle, one.Name) {
 				t.Errorf("%s hides that the ledger is unreadable", one.Name)
 			}
@@ -110,22 +110,22 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 	})
 }
 
-func TestTaskAlarmFollowsTheLeader(t *testing.T) {
-	ground.Long(t, "TestEveryTaskRaisesItsAlarm")
-	var faults taskFaults
+func TestChoreAlarmFollowsTheLeader(t *testing.T) {
+	ground.Long(t, "TestEveryChoreRaisesItsAlarm")
+	var faults choreFaults
 	faults.failing.Store(true)
 	inVirtualTime(t, testCluster{alter: func(_ string, c *Config) {
-		c.adjustTask = func(t *task.Task) {
+		c.adjustChore = func(t *chore.Chore) {
 			if t.Name == "notify-supervisors" {
 				faults.adjust(t)
 			} else {
-				new(taskFaults).adjust(t)
+				new(choreFaults).adjust(t)
 			}
 		}
 	}}, func(t *testing.T, w *testCluster) {
 		expect := func(when, at string, want ...string) {
 			t.Helper()
-			time.Sleep(2 * task.Patience)
+			time.Sleep(2 * chore.Patience)
 			var got []string
 			for _, a := range must(w.nodes[at].cluster.Ledger().ActiveAlarms())(t) {
 				if a.Kind == fax.AlarmHousekeeping {
@@ -156,7 +156,7 @@ func TestTaskAlarmFollowsTheLeader(t *testing.T) {
 	})
 }
 
-func TestUnwritableFileRaisesTaskAlarm(t *testing.T) {
+func TestUnwritableFileRaisesChoreAlarm(t *testing.T) {
 	inVirtualTime(t, testCluster{lone: true, alter: func(_ string, c *Config) {
 		if err := os.Mkdir(filepath.Join(c.Cluster.Dir, "date.json"), 0o700); err != nil {
 			t.Error(err)
@@ -185,12 +185,12 @@ func TestExplainedFailuresRaiseNoAlarm(t *testing.T) {
 	}{
 		"unexplained": {os.ErrPermission, false, 1},
 		"full disk":   {os.ErrPermission, true, 0},
-		"postponed":   {fmt.Errorf("%w: a site is cut off", task.ErrPostponed), false, 0},
+		"postponed":   {fmt.Errorf("%w: a site is cut off", chore.ErrPostponed), false, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r := task.Runner{Log: slog.New(slog.DiscardHandler), Conditions: new(alarm.Conditions), Excused: func() bool { return c.diskFull }}
+			r := chore.Runner{Log: slog.New(slog.DiscardHandler), Conditions: new(alarm.Conditions), Excused: func() bool { return c.diskFull }}
 			var steps atomic.Int32
-			go r.Run(t.Context(), task.Task{Name: name, Every: time.Second, Retry: time.Minute, Step: func(context.Context) error { steps.Add(1); return c.err }})
+			go r.Run(t.Context(), chore.Chore{Name: name, Every: time.Second, Retry: time.Minute, Step: func(context.Context) error { steps.Add(1); return c.err }})
 			time.Sleep(3 * time.Minute)
 			if got := r.Conditions.Current(); len(got) != c.faults || steps.Load() != 9 { // at 1, 2, 3, 5, 9, 17, 33, 65 and 125 s
 				t.Errorf("%s: %d steps and the faults %+v", name, steps.Load(), got)

@@ -382,5 +382,7 @@ func checkNeeds(highestCommand uint64) error {
 	if highestCommand <= uint64(Newest) {
 		return nil
 	}
-	return fmt.Errorf("the ledger was changed by a newer release (with command type %d; this release supports types up to %d): run that release or a later one; downgrading needs a backup from before the upgrade", highestCommand, Newest)
+	return fmt.Errorf(
+		"the ledger was changed by a newer release (with command type %d; this release supports types up to %d): run that release or a later one; downgrading needs a backup from before the upgrade",
+		highestCommand, Newest)
 }

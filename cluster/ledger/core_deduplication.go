@@ -127,7 +127,9 @@ func (c Once) check() error {
 	case err != nil:
 		return err
 	case c.Run == 0 || c.Open == 0 || c.Seq < c.Open || c.Seq-c.Open >= MaxOpen:
-		return fax.RewordedErrorf(fax.Invalid, "command sequence number %d (node run %d) is out of range: only %d numbers are valid, starting at that of the oldest pending command, %d", c.Seq, c.Run, MaxOpen, c.Open)
+		return fax.RewordedErrorf(fax.Invalid,
+			"command sequence number %d (node run %d) is out of range: only %d numbers are valid, starting at that of the oldest pending command, %d",
+			c.Seq, c.Run, MaxOpen, c.Open)
 	case c.decodeErr != nil:
 		return fax.Errorf(fax.Invalid, "the command cannot be read: %v", c.decodeErr)
 	}

@@ -64,7 +64,14 @@ func TestFind(t *testing.T) {
 		return CommentFax{Fax: on, Comment: fax.Comment{ID: id, By: "ann", Text: text}, Account: "ann", Node: "north"}
 	}
 	court, free := fax.Search{Words: "court"}, fax.Search{Unassigned: true}
-	for _, c := range []Command{account("ann", fax.Individual), account("bob", fax.Individual), came("a", "County Court", 1, "ann"), came("b", "High Court", 2), came("c", "Laboratory", 3, "ann"), job("j", "ann", 1)} {
+	for _, c := range []Command{
+		account("ann", fax.Individual),
+		account("bob", fax.Individual),
+		came("a", "County Court", 1, "ann"),
+		came("b", "High Court", 2),
+		came("c", "Laboratory", 3, "ann"),
+		job("j", "ann", 1),
+	} {
 		must(t, l, c)
 	}
 	finds("ann", court, "a")

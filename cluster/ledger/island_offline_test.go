@@ -227,7 +227,12 @@ func TestMerge(t *testing.T) {
 			steps(withdraw("bert")), steps(withdraw("cora")), ":in", ""},
 		{"two takers", nil, steps(claim("bert")), steps(claim("cora")), ":in, bert:in, cora:in", "bert take taken cora, cora take taken bert"},
 		{"a deleted fax", steps(arrival("new", "anna")),
-			steps(passTo("bert"), CommentFax{Fax: "in", Account: "anna", Comment: fax.Comment{ID: "c", Text: "x"}}, MarkFax{Faxes: []string{"in", "new"}, Account: "anna", Born: p.anna, Seen: true}, move(fax.ActionDone, "in", "new")),
+			steps(
+				passTo("bert"),
+				CommentFax{Fax: "in", Account: "anna", Comment: fax.Comment{ID: "c", Text: "x"}},
+				MarkFax{Faxes: []string{"in", "new"}, Account: "anna", Born: p.anna, Seen: true},
+				move(fax.ActionDone, "in", "new"),
+			),
 			steps(erase), ":new", "anna assign deleted, anna comment deleted, anna done deleted, anna read deleted"},
 
 		{"a draft edited on both sides", nil, steps(p.save("w1"), p.save("w2")), steps(p.save("n")), ":in, draft n true, draft w2 false", "anna save-draft kept-both"},

@@ -53,7 +53,9 @@ func checkIsland(d *delta, c Command) error {
 		return checkIslandSubmit(d, c)
 	case Resend:
 		if !d.knownOnlyHere(c.Of) || slices.ContainsFunc(c.Joined, func(f FaxVersion) bool { return !d.knownOnlyHere(f.Fax) }) {
-			return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, which may be processing the fax; retry after the node reconnects, or send the file as a new fax now", needsQuorum(c), d.island)
+			return fax.Errorf(fax.Unavailable,
+				"%s; node %s is cut off from the majority of the nodes, which may be processing the fax; retry after the node reconnects, or send the file as a new fax now",
+				needsQuorum(c), d.island)
 		}
 		return checkIslandSubmit(d, c.Submit)
 	case Assign:

@@ -102,7 +102,9 @@ func (d *delta) checkDialable(j *jobRecord) error {
 	if len(j.Asked) == 0 || d.adopted(j) {
 		return nil
 	}
-	return fax.RewordedErrorf(fax.Conflict, "job %[1]s cannot be dialled yet: it was first submitted to %[3]s, which became unreachable and may have sent it", j.ID, askedText(j.Asked), strings.Join(j.Asked, ", "))
+	return fax.RewordedErrorf(fax.Conflict,
+		"job %[1]s cannot be dialled yet: it was first submitted to %[3]s, which became unreachable and may have sent it",
+		j.ID, askedText(j.Asked), strings.Join(j.Asked, ", "))
 }
 
 // anyway queues a job even though another node may be sending it.
@@ -187,7 +189,8 @@ func (d *delta) holdPossiblySent(node, by string, at fax.Millis) {
 			if j.Asked = slices.DeleteFunc(slices.Clone(old.Asked), func(n string) bool { return n == node }); len(j.Asked) == 0 {
 				j.Asked = nil
 			}
-			j.Reason = clip(fmt.Sprintf("held, since the fax may have arrived: server %s may have sent it, and was removed before it could tell. If it has not arrived: faxmesh resume %s", node, j.ID), fax.MaxReason)
+			j.Reason = clip(fmt.Sprintf("held, since the fax may have arrived: server %s may have sent it, and was removed before it could tell. If it has not arrived: faxmesh resume %s",
+				node, j.ID), fax.MaxReason)
 			d.storeJob(old, &j)
 			d.record(fax.Activity{At: at, Who: by, Node: by, What: "hold", Object: j.ID, Detail: clip(j.Reason, maxDetail)})
 			d.notifyOwner(&j, fax.EventHeld, by, j.Reason)

@@ -334,7 +334,9 @@ func (c Direct) apply(d *delta) (*fax.Job, error) {
 	case c.State != fax.Held && c.State != fax.Queued && c.State != fax.Cancelled:
 		return &old.Job, fax.RewordedErrorf(fax.Invalid, "invalid job state %.20q: a job can only be held, resumed or cancelled", c.State)
 	case old.State == fax.Queued && c.State == fax.Queued && len(old.Asked) > 0:
-		return &old.Job, fax.RewordedErrorf(fax.Conflict, "job %[1]s was first submitted to %[4]s, which became unreachable and may have sent it; wait, or risk sending it twice with: faxmesh resume --anyway %[3]s", c.Job, askedText(old.Asked), c.Job, strings.Join(old.Asked, ", "))
+		return &old.Job, fax.RewordedErrorf(fax.Conflict,
+			"job %[1]s was first submitted to %[4]s, which became unreachable and may have sent it; wait, or risk sending it twice with: faxmesh resume --anyway %[3]s",
+			c.Job, askedText(old.Asked), c.Job, strings.Join(old.Asked, ", "))
 	case old.State == c.State, c.State == fax.Cancelled && old.State.Running() && old.Reason != "":
 		return &old.Job, nil
 	case old.State.Ended():

@@ -201,7 +201,9 @@ func (c ChangeJob) apply(d *delta) (*fax.Job, error) {
 			return &old.Job, fax.Errorf(fax.Conflict, "%d pages of fax %s have already arrived at %s; cancel it and resend it to the other number", old.Confirmed, c.Job, old.Number)
 		}
 		if len(old.Asked) > 0 && !d.adopted(old) { // an island that has the job changes it before it dials
-			return &old.Job, fax.Errorf(fax.Conflict, "the number of fax %s cannot be changed: it was first submitted to %s, which became unreachable and may have sent it to %s", c.Job, strings.Join(old.Asked, ", "), old.Number)
+			return &old.Job, fax.Errorf(fax.Conflict,
+				"the number of fax %s cannot be changed: it was first submitted to %s, which became unreachable and may have sent it to %s",
+				c.Job, strings.Join(old.Asked, ", "), old.Number)
 		}
 		j.Number, j.Site = c.Number.Number, c.Number.Site
 		j.setTo(c.Number.To)

@@ -314,7 +314,9 @@ func (c Submit) attachPages(d *delta, old *jobRecord) *jobRecord {
 // quorum must not accept that, because other nodes may also retry the job.
 func (c Submit) checkRerender(d *delta) error {
 	if old := load[jobRecord](d, inJobs, c.Job.ID); old != nil && old.Unmade() && !c.Job.Unmade() {
-		return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, which may be sending job %.80s; retry after the node reconnects, or submit the document again", needsQuorum(c), d.island, c.Job.ID)
+		return fax.Errorf(fax.Unavailable,
+			"%s; node %s is cut off from the majority of the nodes, which may be sending job %.80s; retry after the node reconnects, or submit the document again",
+			needsQuorum(c), d.island, c.Job.ID)
 	}
 	return nil
 }

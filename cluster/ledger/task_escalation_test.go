@@ -72,7 +72,8 @@ func TestNeglected(t *testing.T) {
 	tell := TellSupervisors{Faxes: found, Node: "north", At: 9000}
 	must(t, l, tell)
 	must(t, l, tell) // as if from another leader
-	if got := told("chief"); len(got) != 1 || !strings.HasPrefix(got[0], "3 faxes need a person in records: waits to 0302 waits for a line; lost to 0301 has failed: The number is busy; letter from 0399 is unread.") {
+	const summary = "3 faxes need a person in records: waits to 0302 waits for a line; lost to 0301 has failed: The number is busy; letter from 0399 is unread."
+	if got := told("chief"); len(got) != 1 || !strings.HasPrefix(got[0], summary) {
 		t.Errorf("the supervisor is told %q", got)
 	}
 	if got := told("boss"); len(got) != 1 || !strings.HasPrefix(got[0], "a fax needs a person: alone to 0301") {

@@ -67,7 +67,7 @@ func (c ImportFax) storeReceived(d *delta) string {
 	accounts, _ := d.lookupAccounts(f.Assigned)
 	departments, _ := d.lookupDepartments(f.Departments)
 	f.Assigned, f.Departments, f.Tray, f.Reading, f.Reason = nil, nil, fax.TrayOpen, nil, clip(f.Reason, fax.MaxReason)
-	d.file(f, departments, accounts)
+	d.assignDepartments(f, departments, accounts)
 	d.assign(f, accounts)
 	d.mark(inDrawers, drawerKey(f.list(), f.At, f.ID))
 	for _, o := range f.owners() {

@@ -27,7 +27,7 @@ func receivedLists(owners []owner, wanted []fax.Tray) []owner {
 	return lists
 }
 
-// Junk returns the received faxes that routing rules have filed as junk, newest first.
+// Junk returns the received faxes that routing rules have marked as junk, newest first.
 func (l *Ledger) Junk(p Page) (faxes []fax.ReceivedFax, err error) {
 	err = l.view(func(st state) error {
 		faxes, err = receivedOf(st, []owner{junkOwner}, p)

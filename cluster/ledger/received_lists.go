@@ -96,13 +96,13 @@ func (l *Ledger) SeenBy(account, id string) (f fax.ReceivedFax, err error) {
 		if err != nil {
 			return err
 		}
-		f, err = filedWith(st, owners, id)
+		f, err = receivedWith(st, owners, id)
 		return err
 	})
 	return f, err
 }
 
-// FiledIn returns a received fax if it is in the department's inbox, and a NotFound error
+// FiledIn returns a received fax if it is assigned to the department, and a NotFound error
 // otherwise.
 func (l *Ledger) FiledIn(department, id string) (f fax.ReceivedFax, err error) {
 	err = l.view(func(st state) error {
@@ -110,15 +110,15 @@ func (l *Ledger) FiledIn(department, id string) (f fax.ReceivedFax, err error) {
 		if err != nil {
 			return err
 		}
-		f, err = filedWith(st, []owner{o}, id)
+		f, err = receivedWith(st, []owner{o}, id)
 		return err
 	})
 	return f, err
 }
 
-// filedWith returns a received fax if it is in an inbox of one of the owners, and a NotFound
+// receivedWith returns a received fax if it is in an inbox of one of the owners, and a NotFound
 // error otherwise.
-func filedWith(st state, owners []owner, id string) (fax.ReceivedFax, error) {
+func receivedWith(st state, owners []owner, id string) (fax.ReceivedFax, error) {
 	r, err := readOne[receivedRecord](st, inReceived, id, "received fax", id)
 	switch {
 	case err != nil:

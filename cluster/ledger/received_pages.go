@@ -56,7 +56,7 @@ func (c RotatePages) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// SplitFax files some pages of a received fax as a new fax, for the same accounts and departments, except former
+// SplitFax copies some pages of a received fax to a new fax, for the same accounts and departments, except former
 // outsiders. The original is not changed. Only further recipients are notified, and nothing is delivered.
 type SplitFax struct {
 	Fax      string       `msgpack:"f"`
@@ -126,7 +126,7 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 		}
 	}
 	d.queueReading(Unread{Fax: part.ID, Received: true, Lane: LaneNew, Since: c.At, Pages: c.Pages}, part.Fax)
-	d.file(part, departments, accounts)
+	d.assignDepartments(part, departments, accounts)
 	d.restartAge(part, whole.DepBorn, c.At)
 	if d.has(inHolds, whole.ID) { // the original may have expired, and its hold does not cover the part
 		part.Since = max(part.Since, c.At, d.retentionClock())

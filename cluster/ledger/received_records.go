@@ -113,7 +113,7 @@ func (d *delta) distribute(f *receivedRecord, before *location, entry fax.Activi
 	f.Assigned, f.Departments, f.Targets = nil, nil, nil
 	forwards := f.Forwards
 	f.Forwards, f.Rules = nil, f.Rules[:min(len(f.Rules), fax.MaxMatchedRules)]
-	members := d.file(f, departments, assigned)
+	members := d.assignDepartments(f, departments, assigned)
 	arrival := *f // a restored fax is announced and delivered as of its restoration
 	arrival.At = entry.At
 	// An island only lists a fax that the other nodes have too, because they may deliver it.
@@ -181,7 +181,7 @@ func (c AssignFax) apply(d *delta) (*fax.Job, error) {
 	d.unjunk(f)
 	f.KeptFor = d.keptFor(f)
 	c.startTurns(d, f, added, departments)
-	members := d.file(f, departments, added)
+	members := d.assignDepartments(f, departments, added)
 	d.restartAge(f, former, c.At)
 	d.assign(f, added)
 	d.moved(&before, f.location())
@@ -226,9 +226,9 @@ func (d *delta) assign(f *receivedRecord, accounts []owner) {
 
 func (f *receivedRecord) isIn(r *departmentRecord) bool { return slices.Contains(f.DepBorn, r.Born) }
 
-// file adds a received fax to the departments' inboxes; the caller must store the fax. It
+// assignDepartments adds a received fax to the departments' inboxes; the caller must store the fax. It
 // returns the members to notify, omitting skipAccounts and the fax's personal assignees.
-func (d *delta) file(f *receivedRecord, departments []*departmentRecord, skipAccounts []owner) (members []owner) {
+func (d *delta) assignDepartments(f *receivedRecord, departments []*departmentRecord, skipAccounts []owner) (members []owner) {
 	for _, r := range departments {
 		f.Departments, f.DepBorn = append(f.Departments, r.Department.Name), append(f.DepBorn, r.Born)
 		d.mark(inDrawers, drawerKey(r.owner(), f.At, f.ID))

@@ -39,10 +39,10 @@ func (c TransferFax) apply(d *delta) (*fax.Job, error) {
 	d.trackAssignment(f, nil, both[1:])
 	before, former := f.location(), slices.Clone(f.DepBorn)
 	d.arrive(f, both[1:], stamp{c.By, c.Node, c.At})
-	d.unfile(f, slices.Index(f.DepBorn, from.Born))
+	d.unassignDepartment(f, slices.Index(f.DepBorn, from.Born))
 	var told []owner
 	if !f.isIn(to) {
-		told = d.file(f, both[1:], nil)
+		told = d.assignDepartments(f, both[1:], nil)
 	}
 	if d.usesRevision7() { // a member of both departments has been told already
 		told = slices.DeleteFunc(told, func(o owner) bool { return from.indexOf(o) >= 0 })

@@ -55,7 +55,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		if i < 0 {
 			return nil, fax.Errorf(fax.NotFound, "the fax %s is not in the department %.80q", c.ID, name)
 		}
-		d.unfile(f, i)
+		d.unassignDepartment(f, i)
 	}
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
@@ -150,8 +150,8 @@ func (f *receivedRecord) forget(o owner) {
 	f.CoClaimants, f.AsMembers = slices.DeleteFunc(f.CoClaimants, same), slices.DeleteFunc(f.AsMembers, same)
 }
 
-// unfile takes f from the department at index i of f.Departments. The caller must store f.
-func (d *delta) unfile(f *receivedRecord, i int) {
+// unassignDepartment takes f from the department at index i of f.Departments. The caller must store f.
+func (d *delta) unassignDepartment(f *receivedRecord, i int) {
 	d.unlist(f, departmentOwner(f.Departments[i], f.DepBorn[i]))
 	f.Departments, f.DepBorn = slices.Delete(f.Departments, i, i+1), slices.Delete(f.DepBorn, i, i+1)
 }

@@ -7,27 +7,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// LongestDue returns the longest time that a queued job has waited since it became due, or 0 if
-// no job is due at now.
-func (l *Ledger) LongestDue(now time.Time) (time.Duration, error) {
-	earliest := fax.At(now)
-	filter := JobFilter{States: []fax.State{fax.Queued}, Oldest: true, Limit: iterateBatch}
-	for {
-		jobs, err := l.Jobs(filter)
-		if err != nil {
-			return 0, err
-		}
-		for _, j := range jobs {
-			earliest = min(earliest, max(j.Submitted, j.NotBefore))
-			filter.After = PlaceOf(j)
-		}
-		// No job is due before its submission, so the remaining ones cannot have waited longer.
-		if len(jobs) < filter.Limit || filter.After.Submitted >= earliest {
-			return time.Duration(fax.At(now)-earliest) * time.Millisecond, nil
-		}
-	}
-}
-
 // DestinationQueue describes the pending deliveries of a webhook.
 type DestinationQueue struct {
 	fax.Destination

@@ -6,32 +6,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// Departments returns all departments, sorted by name, ignoring case.
-func (l *Ledger) Departments() (departments []fax.Department, err error) {
-	records, err := readAll[departmentRecord](l, inDepartments)
-	for i := range records {
-		departments = append(departments, records[i].public())
-	}
-	return departments, err
-}
-
-// Memberships returns the departments that an account belongs to.
-func (l *Ledger) Memberships(account string) (in []fax.Membership, err error) {
-	err = inspect(l.view, func(d *delta) {
-		o := d.owner(account)
-		for _, r := range d.departmentsOf(o) {
-			in = append(in, fax.Membership{Department: r.Department.Name, Supervisor: r.People[r.indexOf(o)].Supervisor})
-		}
-	})
-	return in, err
-}
-
-// Department returns a department, or a NotFound error.
-func (l *Ledger) Department(name string) (fax.Department, error) {
-	r, err := read[departmentRecord](l, inDepartments, fax.Fold(name), "department", name)
-	return r.public(), err
-}
-
 // departmentIn returns the key under which a department's faxes are indexed, or a NotFound
 // error.
 func departmentIn(st state, name string) (owner, error) {

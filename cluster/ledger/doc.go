@@ -3,19 +3,56 @@
 // delivers commands to it through Raft, and package internal/storage keeps the state on disk.
 //
 // A command is a struct with an apply method, which writes to a delta, and a row in commandTable.
-// Most files hold the commands, records and queries of one subject:
-//   - Core: ledger, apply, command*, codec, delta (the buckets), state, changes, deduplication.
-//   - Releases: compatibility, upgrade, format, frozen_errors, state_digest.
-//   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, deputies,
-//     departures, offboarding*.
-//   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts,
-//     draft_handover, replies.
-//   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.
-//   - Whose turn it is: turns, handovers, task_*, outsiders, inbox*.
-//   - Notification: events, alarms, escalation, deliver*, destinations, mail*.
-//   - Audit and deletion: activity*, segments, retention*, deletion, traces, tombstone_expiry.
-//   - Cluster: members, join_tokens, key_rotation, settings, policy, snapshot, rebuild, maintenance, object*.
-//   - Work without quorum: overlay, island*, offline, merge_*.
+//
+// # Files
+//
+// Each file is named after one of the families below, and then after its subject. Most hold the
+// commands, records and queries of that subject. The test of file names in test/floors takes the
+// families from these paragraphs.
+//
+// core_* is the state machine itself: applying and encoding commands, commandTable, the buckets
+// (core_delta), deduplication, change logs, snapshots and the file format. It also has the rules
+// between releases (core_compatibility, core_upgrade, core_frozen_errors), and the basic command
+// types and queries of all families (core_commands, core_queries).
+//
+// cluster_* describes the installation: members, join tokens, key rotation, sites and branches,
+// settings and policy, SIP trunks and the proofs of lines, and the steps after a restore.
+//
+// account_* has people and programs: accounts, groups, departments, helpdesks, applications and
+// visitors; passwords, second factors, API tokens and sessions; accounts of an identity provider;
+// signatures and the permissions of address books; blocking and offboarding.
+//
+// job_* has outgoing faxes: drafts, submission, orders to several numbers, attempts and their
+// evidence, resending, and faxes that may have been sent unrecorded. It also has the data that
+// sending needs: the dial plan, cover pages, sender IDs and the known remote stations.
+//
+// received_* has incoming faxes: their record and lists, routing rules, the owners of numbers,
+// forwarding and junk; assigning, transferring and withdrawing them; titles, labels, rotation
+// and splitting.
+//
+// fax_* has what jobs and received faxes share: cabinets, trays and read marks, comments, answer
+// codes, text recognition, search, the event "changed", and the import from another fax server.
+//
+// task_* has the open work on a fax. task_turns, task_handovers and task_absence derive whose turn
+// it is. task_graph reads that as tasks, task_view selects the caller's, and [ActOnTask]
+// (task_command, task_actions, task_moves) changes them. The rest are the inbox lists, deputies,
+// leavers, prepared replies, the timeline, Undo, reminders and escalation.
+//
+// filing_* has the papers that people file in a records system: destinations and their lookups,
+// [FileFax], the record of each filing, surplus copies and runs of refusals. The task that waits
+// for a filing is in task_filings.
+//
+// delivery_* has everything that is sent out: events for clients, alarms, and the one queue for
+// webhooks, mail, prints, folders and filed papers. Exported names call a webhook a Destination,
+// and a records system a FilingDestination.
+//
+// archive_* decides what is kept, where and for how long: the activity record and its segments,
+// retention, deletion and tombstones, references to documents, and copies in an object store.
+//
+// island_* has the work without quorum: which commands an island may execute, the overlay that
+// holds their effects, their import, and the conflicts of a merge.
+//
+// # Rules
 //
 // Invariants:
 //   - Applying a command is deterministic. It uses no clock, randomness or map order; times

@@ -10,8 +10,8 @@ import (
 //go:embed released.txt
 var released string
 
-// Every exported name outside an internal directory must be kept once it is released, so a new
-// package that only the server links belongs in one.
+// Programs can import any package outside an internal directory, even one that is not promised to stay.
+// So a new package that only the server links belongs in one.
 func TestNewServerPackagesAreInternal(t *testing.T) {
 	for _, pkg := range publicServerPackages(imports(t, repository(t))) {
 		if !slices.Contains(strings.Split(strings.ReplaceAll(released, "\r", ""), "\n"), pkg) {

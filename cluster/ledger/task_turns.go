@@ -7,8 +7,9 @@ import (
 )
 
 // Whose turn it is follows from a fax's record and from who is absent. The record stores only the order
-// in which the cabinets got the fax and handed it over. So no command has to return a fax when a colleague
-// leaves, is blocked or loses it, and no merge can leave an open fax with nobody.
+// in which the cabinets got the fax and handed it over, so no merge can leave an open fax with nobody.
+// When a person leaves or is blocked, the commands in task_departures.go also return its faxes to their
+// askers or departments.
 
 const (
 	lateAfter    = fax.Millis(60 * 60 * 1000) // a due job that has waited this long is its owner's turn

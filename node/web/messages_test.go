@@ -151,10 +151,18 @@ func occursIn(literals, english string) bool {
 // bare removes what Locale.Phrase ignores around a message.
 func bare(text string) string { return strings.ToLower(strings.Trim(text, " .:;")) }
 
+// stringOf returns the value of a string literal, or of a sum of string literals.
 func stringOf(n ast.Node) (string, bool) {
-	if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-		text, err := strconv.Unquote(lit.Value)
-		return text, err == nil
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(n.Value)
+		return text, err == nil && n.Kind == token.STRING
+	case *ast.BinaryExpr:
+		left, leftOK := stringOf(n.X)
+		right, rightOK := stringOf(n.Y)
+		if n.Op == token.ADD && leftOK && rightOK {
+			return left + right, true
+		}
 	}
 	return "", false
 }

@@ -22,7 +22,12 @@ func (c *Client) SetPassword(ctx context.Context, name, old, password string) er
 	case set:
 		return nil
 	case unknown != nil:
-		return fmt.Errorf("%w: %w", fax.Errorf(fax.Unavailable, "connection lost; the password may or may not have changed: log in with the new password, and if that fails, with the old one"), errors.Join(err, unknown))
+		return fmt.Errorf(
+			"%w: %w",
+			fax.Errorf(fax.Unavailable, "connection lost; the password may or may not have changed: "+
+				"log in with the new password, and if that fails, with the old one"),
+			errors.Join(err, unknown),
+		)
 	}
 	return fmt.Errorf("%w: %w", fax.Errorf(fax.Unavailable, "the password was not changed because the connection was lost; try again"), err)
 }

@@ -14,7 +14,11 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/signed"
 )
 
-const said = "FAX RECEIPT\n\n  Number as dialled     0,33123456\n  Title                 Müller ./. Ødegård\n  Result                All pages were confirmed, and that took a while.\n     1  2026-03-01 14:01:00.000 +01:00\n"
+const said = "FAX RECEIPT\n\n" +
+	"  Number as dialled     0,33123456\n" +
+	"  Title                 Müller ./. Ødegård\n" +
+	"  Result                All pages were confirmed, and that took a while.\n" +
+	"     1  2026-03-01 14:01:00.000 +01:00\n"
 
 func statement() signed.Statement {
 	return signed.Statement{Cluster: "5e1f", Node: "north", Made: fax.At(time.Now()), Fax: "f1", Text: said}

@@ -20,7 +20,9 @@ type UntrustedError struct {
 }
 
 func (e *UntrustedError) Error() string {
-	return fmt.Sprintf("server %s belongs to another cluster: its CA fingerprint is %s, expected %s; somebody may be impersonating the server, unless the cluster was recreated or rotated its CA while this client was offline for a long time",
+	return fmt.Sprintf("server %s belongs to another cluster: its CA fingerprint is %s, expected %s; "+
+		"somebody may be impersonating the server, "+
+		"unless the cluster was recreated or rotated its CA while this client was offline for a long time",
 		e.Addr, e.Shown, e.Trusted)
 }
 

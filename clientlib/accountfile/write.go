@@ -29,7 +29,16 @@ func (s State) WriteCSV(w io.Writer) error {
 	for _, a := range s.Accounts {
 		if key := fax.Fold(a.Name); !a.Visitor && a.External == nil {
 			slices.Sort(departments[key])
-			row := []string{a.Name, a.FullName, a.Own.String(), strings.Join(a.Groups, "; "), strings.Join(departments[key], "; "), known.mail[key].Address, strconv.FormatBool(!a.Blocked), strings.Join(numbers[a.Name], "; ")}
+			row := []string{
+				a.Name,
+				a.FullName,
+				a.Own.String(),
+				strings.Join(a.Groups, "; "),
+				strings.Join(departments[key], "; "),
+				known.mail[key].Address,
+				strconv.FormatBool(!a.Blocked),
+				strings.Join(numbers[a.Name], "; "),
+			}
 			rows = append(rows, row[:len(rows[0])])
 		}
 	}

@@ -129,11 +129,14 @@ func TestVerifyFindsTampering(t *testing.T) {
 		"no entries":    {lines[0], "entries 1 to 9 are missing"},
 		"empty":         {"", "the export is empty"},
 		"other head":    {with(func(l []string) []string { l[0] = strings.Replace(l[0], `"last":9`, `"last":8`, 1); return l[:9] }), "line 1: invalid signature of node north"},
-		"other cluster": {with(func(l []string) []string { l[0] = strings.Replace(l[0], `"c1"`, `"c2"`, 1); return l }), "line 1: the certificate does not belong to the node named in the export header, faxmesh://c2"},
-		"spaces":        {with(func(l []string) []string { l[3] = strings.Replace(l[3], ":", ": ", 1); return l }), "line 4: the export line has been changed"},
-		"said twice":    {with(func(l []string) []string { l[3] = strings.Replace(l[3], "{", `{"who":"eve",`, 1); return l }), "line 4: the export line has been changed"},
-		"long line":     {lines[0] + strings.Repeat("x", MaxLine+1), "line 2: the export line is longer"},
-		"no JSON":       {lines[0] + "x\n", "line 2: invalid export line"},
+		"other cluster": {
+			with(func(l []string) []string { l[0] = strings.Replace(l[0], `"c1"`, `"c2"`, 1); return l }),
+			"line 1: the certificate does not belong to the node named in the export header, faxmesh://c2",
+		},
+		"spaces":     {with(func(l []string) []string { l[3] = strings.Replace(l[3], ":", ": ", 1); return l }), "line 4: the export line has been changed"},
+		"said twice": {with(func(l []string) []string { l[3] = strings.Replace(l[3], "{", `{"who":"eve",`, 1); return l }), "line 4: the export line has been changed"},
+		"long line":  {lines[0] + strings.Repeat("x", MaxLine+1), "line 2: the export line is longer"},
+		"no JSON":    {lines[0] + "x\n", "line 2: invalid export line"},
 		"chained again": {with(func(l []string) []string {
 			for i := 4; i < 9; i++ {
 				b, _ := encodeLine(forged[i])

@@ -231,7 +231,10 @@ func Extend(older, newer io.Reader) (was, is fax.ActivityHead, err error) {
 	case is.Last < was.Last:
 		err = fmt.Errorf("the newer export ends with entry %d, before the older one, which ends with entry %d: entries were removed, or the two files are in the wrong order", is.Last, was.Last)
 	case met == "" && expired:
-		err = fmt.Errorf("the exports cannot be compared: the older one ends with entry %d, and the entries up to %d had outlived their retention period when the newer one was made; verify each file alone", was.Last, is.First-1)
+		err = fmt.Errorf("the exports cannot be compared: the older one ends with entry %d, "+
+			"and the entries up to %d had outlived their retention period when the newer one was made; "+
+			"verify each file alone",
+			was.Last, is.First-1)
 	case met == "":
 		err = fmt.Errorf("the newer export begins with entry %d, but the older one ends with entry %d: export again from an earlier entry", is.First, was.Last)
 	case met != was.End, !bytes.Equal(before.Sum(nil), now.Sum(nil)):

@@ -17,7 +17,21 @@ func TestList(t *testing.T) {
 	later := job("later", fax.Queued, now-9*hour, "d")
 	later.NotBefore = now + hour
 	nodes := []fax.NodeStatus{
-		{Node: fax.Node{Name: "north"}, Alive: true, Lines: []fax.LineState{{Node: "north", Name: "line1", State: "down", Since: now - 1, Fault: "no answer: check power", Heard: now - 100*hour}, {Node: "north", Name: "line2", State: "free"}}},
+		{
+			Node:  fax.Node{Name: "north"},
+			Alive: true,
+			Lines: []fax.LineState{
+				{
+					Node:  "north",
+					Name:  "line1",
+					State: "down",
+					Since: now - 1,
+					Fault: "no answer: check power",
+					Heard: now - 100*hour,
+				},
+				{Node: "north", Name: "line2", State: "free"},
+			},
+		},
 		{Node: fax.Node{Name: "south"}},
 		{Node: fax.Node{Name: "west"}, Alive: true, Lines: []fax.LineState{{Node: "west", Name: "line1", State: "down", Fault: fax.FaultDrained}}},
 	}

@@ -160,7 +160,10 @@ func explain(server string, err error) error {
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultOperationsError, ldap.LDAPResultInsufficientAccessRights, ldap.LDAPResultStrongAuthRequired):
 		return AccountError{fax.Errorf(fax.NotAllowed, "LDAP server %s requires authentication: specify an account with read access (%v)", server, err)}
 	case ldap.IsErrorAnyOf(err, ldap.LDAPResultSizeLimitExceeded, ldap.LDAPResultAdminLimitExceeded):
-		return fax.Errorf(fax.TooLarge, "LDAP server %s limits the number of results for this account, so the list would be incomplete; raise the limit (OpenLDAP: olcLimits with size.prtotal=unlimited) or add a filter to the URL", server)
+		return fax.Errorf(fax.TooLarge,
+			"LDAP server %s limits the number of results for this account, so the list would be incomplete; "+
+				"raise the limit (OpenLDAP: olcLimits with size.prtotal=unlimited) or add a filter to the URL",
+			server)
 	case errors.As(err, new(x509.UnknownAuthorityError)), strings.Contains(err.Error(), x509.UnknownAuthorityError{}.Error()): // StartTLS keeps only the text
 		return AuthorityError{fax.Errorf(fax.Unavailable, "the certificate of %s is signed by an unknown authority; specify the file with your CA certificate", server)}
 	}

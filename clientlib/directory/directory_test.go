@@ -32,7 +32,15 @@ func TestParse(t *testing.T) {
 			t.Errorf("%s: %+v, %v", c.address, s, err)
 		}
 	}
-	for _, bad := range []string{"", "dc1.example", "https://dc1.example/o=x", "ldap://dc1.example", "ldap://dc1.example/o=x??all", "ldap://dc1.example/o=x???l=Berlin)(", "ldap://dc1.example/o=x???(l=%zz)"} {
+	for _, bad := range []string{
+		"",
+		"dc1.example",
+		"https://dc1.example/o=x",
+		"ldap://dc1.example",
+		"ldap://dc1.example/o=x??all",
+		"ldap://dc1.example/o=x???l=Berlin)(",
+		"ldap://dc1.example/o=x???(l=%zz)",
+	} {
 		if _, err := Parse(bad); fax.KindOf(err) != fax.Invalid {
 			t.Errorf("%q: %v", bad, err)
 		}

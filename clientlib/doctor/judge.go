@@ -76,7 +76,9 @@ func (r *Report) servers(now time.Time) {
 
 func (r *Report) server(s Server, now time.Time) {
 	if s.Node != "" && s.Shows != s.Node {
-		r.addFinding(Degraded, "%s is advertised as node %s, but node %s answers there: set [NETWORK] ADVERTISETCP of node %s to the address that clients use, or fix the router's port forwarding", s.Name, s.Node, s.Shows, s.Node)
+		r.addFinding(Degraded, "%s is advertised as node %s, but node %s answers there: "+
+			"set [NETWORK] ADVERTISETCP of node %s to the address that clients use, or fix the router's port forwarding",
+			s.Name, s.Node, s.Shows, s.Node)
 	}
 	if left := s.Expires.Time().Sub(now); s.Expires != 0 && left < expireSoon {
 		r.addFinding(Degraded, "the certificate of node %s at %s expires in %v: run faxmeshd status on that node for details", s.Shows, s.Addr, left.Round(time.Hour))
@@ -133,7 +135,10 @@ func (r *Report) listen() {
 	}
 	switch {
 	case p.Fixed != 0 && r.Facts.Terminal:
-		r.addFinding(Degraded, "the notification port is fixed at %d, so only one client on this terminal server can use it: terminal servers must use dynamic ports (faxmesh settings set USETCPDYNAMICPORT=1)", p.Fixed)
+		r.addFinding(Degraded,
+			"the notification port is fixed at %d, so only one client on this terminal server can use it: "+
+				"terminal servers must use dynamic ports (faxmesh settings set USETCPDYNAMICPORT=1)",
+			p.Fixed)
 	case p.Low != 0 && l.Error == "" && l.Free < FewFree:
 		r.addFinding(Degraded, "only %d more of the notification ports %d to %d are free: widen the range before starting more clients on this machine", l.Free, p.Low, p.High)
 	case l.Port != 0:
@@ -229,7 +234,9 @@ func (r *Report) nat() {
 	case bound.Port() == seen.Port():
 		r.addFinding(Well, "address translation (NAT): this client has address %s, but node %s sees it as %s; the port was kept", bound.Addr(), r.Facts.Home, seen.Addr())
 	default:
-		r.addFinding(Well, "address translation (NAT): this client has address %s, but node %s sees it as %s; the port was rewritten from %d to %d", bound.Addr(), r.Facts.Home, seen.Addr(), bound.Port(), seen.Port())
+		r.addFinding(Well, "address translation (NAT): this client has address %s, but node %s sees it as %s; "+
+			"the port was rewritten from %d to %d",
+			bound.Addr(), r.Facts.Home, seen.Addr(), bound.Port(), seen.Port())
 	}
 }
 

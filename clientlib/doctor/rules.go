@@ -38,8 +38,15 @@ func (r *Report) addCallbackRule(blocked []Call) {
 		low, high = r.localPorts()
 	}
 	me := r.clientAddr()
-	rule := Rule{From: from, To: []string{me}, Low: low, High: high,
-		Text: fmt.Sprintf("Allow callbacks to the clients: from %s to %s, TCP %s, including return traffic. The servers' firewall only needs to allow outgoing connections. UDP is not needed by clients.", list(from), me, portText(low, high))}
+	rule := Rule{
+		From: from,
+		To:   []string{me},
+		Low:  low,
+		High: high,
+		Text: fmt.Sprintf("Allow callbacks to the clients: from %s to %s, TCP %s, including return traffic. "+
+			"The servers' firewall only needs to allow outgoing connections. UDP is not needed by clients.",
+			list(from), me, portText(low, high)),
+	}
 	rule.Lines = clientLines(r.Facts.System, false, from, low, high)
 	r.Rules = append(r.Rules, rule)
 }
@@ -49,9 +56,15 @@ func (r *Report) addForwardingRule(from []string, low, high uint16) {
 	bound := r.Facts.Listen.Port
 	rule := Rule{From: from, To: []string{seen}, Low: low, High: high}
 	if r.Facts.Port.Fixed != 0 {
-		rule.Text = fmt.Sprintf("On the router %s forward TCP port %d to %s, port %d, for connections from %s. To use another port on the router, run: faxmesh settings set ADVERTISECLIENTTCPPORT=PORT.", seen, low, me, bound, list(from))
+		rule.Text = fmt.Sprintf("On the router %s forward TCP port %d to %s, port %d, for connections from %s. "+
+			"To use another port on the router, run: faxmesh settings set ADVERTISECLIENTTCPPORT=PORT.",
+			seen, low, me, bound, list(from))
 	} else {
-		rule.Text = fmt.Sprintf("On the router %s forward TCP %s to the same ports of %s, for connections from %s. If several clients are behind the router, give each its own port: run faxmesh settings set USETCPDYNAMICPORT=0 CLIENTTCPSERVERPORT=7485 ADVERTISECLIENTTCPPORT=PORT, and forward that PORT to port 7485 of the client.", seen, portText(low, high), me, list(from))
+		rule.Text = fmt.Sprintf("On the router %s forward TCP %s to the same ports of %s, for connections from %s. "+
+			"If several clients are behind the router, give each its own port: "+
+			"run faxmesh settings set USETCPDYNAMICPORT=0 CLIENTTCPSERVERPORT=7485 ADVERTISECLIENTTCPPORT=PORT, "+
+			"and forward that PORT to port 7485 of the client.",
+			seen, portText(low, high), me, list(from))
 		bound = 0
 	}
 	target := me
@@ -66,7 +79,12 @@ func (r *Report) addForwardingRule(from []string, low, high uint16) {
 		family = "ip6"
 	}
 	rule.Lines = []Line{
-		{Tool: "nft", Where: "a Linux router", Command: fmt.Sprintf("nft add rule %s nat prerouting %s saddr { %s } %s daddr %s tcp dport %s dnat to %s", family, family, strings.Join(from, ", "), family, seen, portRange(low, high, "-"), target)},
+		{
+			Tool:  "nft",
+			Where: "a Linux router",
+			Command: fmt.Sprintf("nft add rule %s nat prerouting %s saddr { %s } %s daddr %s tcp dport %s dnat to %s",
+				family, family, strings.Join(from, ", "), family, seen, portRange(low, high, "-"), target),
+		},
 	}
 	r.Rules = append(r.Rules, rule)
 }

@@ -266,5 +266,7 @@ func (j *Job) CancelWarning() string {
 	if j.Tries > 0 {
 		return fmt.Sprintf("this fax may still go out: the server %s had begun to send it and cannot be reached. Ask the receiver before you send it again", strings.Join(j.Asked, ", "))
 	}
-	return fmt.Sprintf("this fax may still go out: it was first submitted to the server %s, which cannot be reached. It stays cancelled even if that server has sent it, so ask the receiver", strings.Join(j.Asked, ", "))
+	return fmt.Sprintf("this fax may still go out: it was first submitted to the server %s, which cannot be reached. "+
+		"It stays cancelled even if that server has sent it, so ask the receiver",
+		strings.Join(j.Asked, ", "))
 }

@@ -39,13 +39,20 @@ func (r Reach) Missing(node string, clientAddr netip.AddrPort) string {
 	case ReachOpen:
 		return ""
 	case ReachRefused:
-		return fmt.Sprintf("%s refused the connection to TCP port %d: if it is a router, map that port to the client's machine; if it is the client's machine, its firewall rejects the connection or the client has exited. Allow traffic %s", clientAddr.Addr(), clientAddr.Port(), rule)
+		return fmt.Sprintf("%s refused the connection to TCP port %d: "+
+			"if it is a router, map that port to the client's machine; "+
+			"if it is the client's machine, its firewall rejects the connection or the client has exited. "+
+			"Allow traffic %s",
+			clientAddr.Addr(), clientAddr.Port(), rule)
 	case ReachSilent:
 		return fmt.Sprintf("the connection to %s timed out: a firewall drops it, or a router has no mapping for the port. Allow traffic %s", clientAddr, rule)
 	case ReachNoWay:
 		return fmt.Sprintf("%s is unreachable: a route is missing, or a firewall rejects the connection. Allow traffic %s", clientAddr.Addr(), rule)
 	case ReachStranger:
-		return fmt.Sprintf("something other than the client answers at %s: the port is mapped to another machine or program. Map TCP port %d of %s to the port that the client listens on", clientAddr, clientAddr.Port(), clientAddr.Addr())
+		return fmt.Sprintf("something other than the client answers at %s: "+
+			"the port is mapped to another machine or program. "+
+			"Map TCP port %d of %s to the port that the client listens on",
+			clientAddr, clientAddr.Port(), clientAddr.Addr())
 	case ReachForbidden:
 		return fmt.Sprintf("nodes refuse to connect to the client address %s: choose another notification port, or log in from an address that identifies the same machine for all nodes", clientAddr)
 	case ReachUnasked:

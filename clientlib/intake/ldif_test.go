@@ -27,15 +27,19 @@ o: Court
 func TestLDIF(t *testing.T) {
 	coded := base64.StdEncoding.EncodeToString([]byte("Jürgen Größe"))
 	for what, c := range map[string]struct{ file, want string }{
-		"Thunderbird":      {thunderbird, "Anna Sample/Court/work 0301/fax +49 30 5550102"},
-		"Windows":          {strings.ReplaceAll(thunderbird, "\n", "\r\n"), "Anna Sample/Court/work 0301/fax +49 30 5550102"},
-		"coded letters":    {"version: 1\n\ndn:: " + coded + "\ncn:: " + coded + "\nfax: 0302\n", "Jürgen Größe//fax 0302"},
-		"Active Directory": {"dn: CN=x,DC=example\nobjectClass: user\ncn: x\ndisplayName: Anna\ncompany: Court\nfacsimileTelephoneNumber: 0302\notherFacsimileTelephoneNumber: 0303\nobjectGUID:: AAEC\n", "Anna/Court/fax 0302/fax 0303"},
-		"a branch":         {"dn: dc=example\nobjectClass: domain\ndc: example\n\ndn: cn=a\ncn: a\nfax: 1\n", "a//fax 1"},
-		"fax parameters":   {"dn: cn=a\ncn: a\nfax: +49 69 700001$twoDimensional$b4Width\n", "a//fax +49 69 700001"},
-		"not a number":     {"dn: cn=a\ncn: a\nfax: 12x\n", "a/ !"},
-		"a change":         {"dn: cn=a\nchangetype: delete\n\ndn: cn=b\ncn: b\n", "b/ !"},
-		"damaged":          {"dn: cn=a\ncn: a\nfax 0302\nsn:: ***\n", "a/ !!"},
+		"Thunderbird":   {thunderbird, "Anna Sample/Court/work 0301/fax +49 30 5550102"},
+		"Windows":       {strings.ReplaceAll(thunderbird, "\n", "\r\n"), "Anna Sample/Court/work 0301/fax +49 30 5550102"},
+		"coded letters": {"version: 1\n\ndn:: " + coded + "\ncn:: " + coded + "\nfax: 0302\n", "Jürgen Größe//fax 0302"},
+		"Active Directory": {
+			"dn: CN=x,DC=example\nobjectClass: user\ncn: x\ndisplayName: Anna\ncompany: Court\n" +
+				"facsimileTelephoneNumber: 0302\notherFacsimileTelephoneNumber: 0303\nobjectGUID:: AAEC\n",
+			"Anna/Court/fax 0302/fax 0303",
+		},
+		"a branch":       {"dn: dc=example\nobjectClass: domain\ndc: example\n\ndn: cn=a\ncn: a\nfax: 1\n", "a//fax 1"},
+		"fax parameters": {"dn: cn=a\ncn: a\nfax: +49 69 700001$twoDimensional$b4Width\n", "a//fax +49 69 700001"},
+		"not a number":   {"dn: cn=a\ncn: a\nfax: 12x\n", "a/ !"},
+		"a change":       {"dn: cn=a\nchangetype: delete\n\ndn: cn=b\ncn: b\n", "b/ !"},
+		"damaged":        {"dn: cn=a\ncn: a\nfax 0302\nsn:: ***\n", "a/ !!"},
 	} {
 		f, err := ldif.Read(strings.NewReader(c.file))
 		got := ""

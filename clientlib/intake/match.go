@@ -95,11 +95,17 @@ func (m *planner) reportNamesakes(x *matcher, certain []int, policy SameName) {
 		switch at := x.at[i]; {
 		case certain[i] != unmatched:
 		case at != unmatched && policy == SameNameAuto:
-			m.plan.Faults = append(m.plan.Faults, Faultf(in.Line, "%q matches an existing entry by its name only, and replaces that entry's numbers; if they are different contacts, rename one", in.Entry.Called()).
-				Suggesting(", or import with ", OptionSameName, string(SameNameAdd)))
+			m.plan.Faults = append(m.plan.Faults, Faultf(in.Line,
+				"%q matches an existing entry by its name only, and replaces that entry's numbers; "+
+					"if they are different contacts, rename one",
+				in.Entry.Called(),
+			).Suggesting(", or import with ", OptionSameName, string(SameNameAdd)))
 		case at == unmatched && slices.ContainsFunc(left[x.itemNames[i]+"\n"+keyAny], func(k int) bool { return uidsAgree(&x.have[k], &in.Entry) }):
-			m.plan.Faults = append(m.plan.Faults, Faultf(in.Line, "%q is added as a second entry with that name, because the details differ; if both are the same contact, remove the old entry", in.Entry.Called()).
-				Suggesting(", or import with ", OptionSameName, string(SameNameReplace)))
+			m.plan.Faults = append(m.plan.Faults, Faultf(in.Line,
+				"%q is added as a second entry with that name, because the details differ; "+
+					"if both are the same contact, remove the old entry",
+				in.Entry.Called(),
+			).Suggesting(", or import with ", OptionSameName, string(SameNameReplace)))
 		}
 	}
 }

@@ -48,7 +48,9 @@ func Differences(stored []fax.PolicyRule, nodes []NodeFiles) (warnings []string)
 			case own.Locked && !rule.Locked:
 				warnings = append(warnings, fmt.Sprintf("%s of node %s locks %s to %s, so the policy's default %s does not apply there; remove one of them", file, n.Node, key, own.Value, rule.Value))
 			case own.Value != k.Default || own.Locked:
-				warnings = append(warnings, fmt.Sprintf("%s=%s in %s of node %s has no effect, because the policy sets %s %s; remove the entry from the file", key, own.Value, file, n.Node, rule.Value, rule.Scope()))
+				warnings = append(warnings, fmt.Sprintf(
+					"%s=%s in %s of node %s has no effect, because the policy sets %s %s; remove the entry from the file",
+					key, own.Value, file, n.Node, rule.Value, rule.Scope()))
 			}
 		}
 		if len(nodesByValue) < 2 {

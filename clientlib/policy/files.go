@@ -33,7 +33,12 @@ func ParseShipped(f *settings.File) (Rules, []*settings.Fault, error) {
 		case i >= 0:
 			rules[i].Locked = true
 		default:
-			return nil, warnings, &settings.Fault{Where: fmt.Sprintf("%s:%d", f.Name, mark.Line), Text: fmt.Sprintf("[POLICY] LOCKED lists %.64q, which this file does not set; list keys of this file, or write ALL", name)}
+			return nil, warnings, &settings.Fault{
+				Where: fmt.Sprintf("%s:%d", f.Name, mark.Line),
+				Text: fmt.Sprintf(
+					"[POLICY] LOCKED lists %.64q, which this file does not set; list keys of this file, or write ALL",
+					name),
+			}
 		}
 	}
 	return rules, warnings, rules.checkClient()

@@ -54,9 +54,29 @@ func TestClientDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := s.Server(); !reflect.DeepEqual(got, Server{Client: Listen{Bind: ":7488"}, Cluster: Listen{Bind: ":7487"}, Web: Web{Listen: "127.0.0.1:7480"}, Copies: 2, Cache: 1 << 30, MinFree: 1 << 30, Printing: []string{}, Header: Header{On: true}, Directory: Directory{Book: "Directory", Hours: 1},
-		Backup: Backup{Hour: 2, Hours: 24, Keep: 14, Archived: true}, DrainLimit: 5 * time.Minute, ElectionTimeout: 500 * time.Millisecond, ConnectTimeout: 5 * time.Second,
-		Sessions: Sessions{InUse: InUseAllow, Life: 720 * time.Hour, Most: 100, MostNear: 20, PerMinute: 30, Grace: 5 * time.Minute}}) {
+	if got := s.Server(); !reflect.DeepEqual(got, Server{
+		Client:          Listen{Bind: ":7488"},
+		Cluster:         Listen{Bind: ":7487"},
+		Web:             Web{Listen: "127.0.0.1:7480"},
+		Copies:          2,
+		Cache:           1 << 30,
+		MinFree:         1 << 30,
+		Printing:        []string{},
+		Header:          Header{On: true},
+		Directory:       Directory{Book: "Directory", Hours: 1},
+		Backup:          Backup{Hour: 2, Hours: 24, Keep: 14, Archived: true},
+		DrainLimit:      5 * time.Minute,
+		ElectionTimeout: 500 * time.Millisecond,
+		ConnectTimeout:  5 * time.Second,
+		Sessions: Sessions{
+			InUse:     InUseAllow,
+			Life:      720 * time.Hour,
+			Most:      100,
+			MostNear:  20,
+			PerMinute: 30,
+			Grace:     5 * time.Minute,
+		},
+	}) {
 		t.Errorf("server defaults are %+v", got)
 	}
 }
@@ -172,7 +192,8 @@ func TestMaxRateByClass(t *testing.T) {
 
 func TestServerLines(t *testing.T) {
 	f := parse(t, "[LINE10]\nDEVICE=/dev/ttyS9\nNUMBER=+45 10\n[LINE2]\nTYPE=SIMULATED\nDEVICE=exchange:[::1]:7499\nNUMBER=100\nSTATIONID=NORTH\nSPEED=9600\nFLOWCONTROL=none\nINIT=&F\n"+
-		"LOCKDIR=\nCLASS=1.0\nDIALPREFIX=0,\nMAXRATE=9600\nUSE=receive\nANSWERAFTER=4\nDIALTIME=120\nVOLUME=low\nBEFOREDIAL=X3\nBEFOREANSWER=S9=1\nNOADAPTIVE=1\nNOFCS=1\nRHCONNECTBUG=1\nDLEBUG=1\nTMDELAY=400\n")
+		"LOCKDIR=\nCLASS=1.0\nDIALPREFIX=0,\nMAXRATE=9600\nUSE=receive\nANSWERAFTER=4\nDIALTIME=120\nVOLUME=low\n"+
+		"BEFOREDIAL=X3\nBEFOREANSWER=S9=1\nNOADAPTIVE=1\nNOFCS=1\nRHCONNECTBUG=1\nDLEBUG=1\nTMDELAY=400\n")
 	v, _, err := ServerSchema.Resolve(f.Layer())
 	if err != nil {
 		t.Fatal(err)

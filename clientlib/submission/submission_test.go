@@ -45,7 +45,11 @@ func TestParseTime(t *testing.T) {
 			t.Errorf("%q is %v, %v; want %v", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"", "soon", "25:00", "13pm", "8", "31.2.2027 08:00", "12.24.2026 08:30", "24.12.2026", "+", "+-1h", "+-1d", "+400d", "+99999999d", "tomorrow", "now + 3 fortnights", "+9000h", "2030-01-01 00:00", "2020-01-01 08:00", "2026-03-31 17:29", "2026-03-31T16:29:00Z", "+9999999999999h"} {
+	for _, text := range []string{
+		"", "soon", "25:00", "13pm", "8", "31.2.2027 08:00", "12.24.2026 08:30", "24.12.2026", "+", "+-1h",
+		"+-1d", "+400d", "+99999999d", "tomorrow", "now + 3 fortnights", "+9000h", "2030-01-01 00:00",
+		"2020-01-01 08:00", "2026-03-31 17:29", "2026-03-31T16:29:00Z", "+9999999999999h",
+	} {
 		if got, err := parseChecked(text, now); fax.KindOf(err) != fax.Invalid {
 			t.Errorf("%q is %v, %v; want it refused", text, got, err)
 		}

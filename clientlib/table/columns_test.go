@@ -10,8 +10,15 @@ import (
 // Column names from many programs and languages are recognized.
 func TestColumns(t *testing.T) {
 	for names, want := range map[string]column{
-		"Fax|Fax No.|Fax Number|Business Fax|Faxnummer|Telefax|Fax geschäftlich|Fax del trabajo|Télécopie (bureau)|Faks służbowy|Рабочий факс|Φαξ εργασίας|勤務先 FAX|商务传真|İş Faksı|Ärifaks|Fax (työ)|Darba fakss": {field: "number", kind: fax.FaxNumber},
-		"Home Fax|Fax privat|Fax particular|Télécopie (domicile)|Faks domowy|Домашний факс|自宅 FAX|Fax (koti)":                                                                                                   {field: "number", kind: fax.FaxHome},
+		"Fax|Fax No.|Fax Number|Business Fax|Faxnummer|Telefax|Fax geschäftlich|Fax del trabajo|Télécopie (bureau)|" +
+			"Faks służbowy|Рабочий факс|Φαξ εργασίας|勤務先 FAX|商务传真|İş Faksı|Ärifaks|Fax (työ)|Darba fakss": {
+			field: "number",
+			kind:  fax.FaxNumber,
+		},
+		"Home Fax|Fax privat|Fax particular|Télécopie (domicile)|Faks domowy|Домашний факс|自宅 FAX|Fax (koti)": {
+			field: "number",
+			kind:  fax.FaxHome,
+		},
 		"Other Fax": {field: "number", kind: fax.FaxNumber, label: "other"},
 		"Mobile Phone|Handy|Natel|Mobiltelefon|Mobil-Tel.-Nr.|Tél. mobile|Teléfono móvil|Telefon komórkowy|Matkapuhelin|Мобильный телефон|携帯電話|Cellulare": {field: "number", kind: fax.MobileNumber},
 		"Business Phone|Telefon geschäftlich|Tel. dienstlich|Teléfono del trabajo|Téléphone (bureau)|Telefon służbowy|Рабочий телефон":                    {field: "number", kind: fax.WorkNumber},

@@ -123,7 +123,10 @@ func checkOverrides(overrides map[string]string, columns []column) error {
 			return fax.Errorf(fax.Invalid, "there is no column %.60q; the file's columns are %s", given, strings.Join(names, ", "))
 		}
 		if columnOf(overrides[given]).field == "" && overrides[given] != ignore {
-			return fax.Errorf(fax.Invalid, "the column %.60q cannot be imported as %.60q: use fax, home fax, phone, mobile, name, first name, last name, company, department, job title, e-mail, notes, categories or ignore", given, overrides[given])
+			return fax.Errorf(fax.Invalid, "the column %.60q cannot be imported as %.60q: "+
+				"use fax, home fax, phone, mobile, name, first name, last name, "+
+				"company, department, job title, e-mail, notes, categories or ignore",
+				given, overrides[given])
 		}
 	}
 	return nil

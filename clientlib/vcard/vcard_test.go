@@ -39,8 +39,27 @@ func TestRead(t *testing.T) {
 				Numbers: []fax.Reachable{{Number: "+49-30-1234", Kind: fax.FaxNumber, Preferred: true}, {Number: "+49-30-1", Kind: fax.WorkNumber, Label: "ext 5"}},
 				Mails:   []fax.Mail{{Address: "anna@example.org", Label: "work"}}, Notes: "one, two\nthree", Categories: []string{"courts", "north, far"},
 				Kept: []string{"ADR;TYPE=work:;;Street 1;Town;;1;"}, Favourite: true}, 0},
-		{"3.0 folded", aCard("VERSION:3.0", "FN:Very long", "  name", "item1.TEL;type=HOME;type=FAX;type=pref:030 1", "item1.X-ABLabel:Barn", "TEL;TYPE=CELL:0177 1", "TEL;TYPE=PAGER:5"),
-			fax.Entry{Name: "Very long name", Numbers: []fax.Reachable{{Number: "030 1", Kind: fax.FaxHome, Label: "Barn", Preferred: true}, {Number: "0177 1", Kind: fax.MobileNumber}, {Number: "5", Kind: fax.OtherNumber, Label: "pager"}}}, 0},
+		{
+			"3.0 folded",
+			aCard(
+				"VERSION:3.0",
+				"FN:Very long",
+				"  name",
+				"item1.TEL;type=HOME;type=FAX;type=pref:030 1",
+				"item1.X-ABLabel:Barn",
+				"TEL;TYPE=CELL:0177 1",
+				"TEL;TYPE=PAGER:5",
+			),
+			fax.Entry{
+				Name: "Very long name",
+				Numbers: []fax.Reachable{
+					{Number: "030 1", Kind: fax.FaxHome, Label: "Barn", Preferred: true},
+					{Number: "0177 1", Kind: fax.MobileNumber},
+					{Number: "5", Kind: fax.OtherNumber, Label: "pager"},
+				},
+			},
+			0,
+		},
 		{"2.1 quoted-printable", aCard("VERSION:2.1", "N;CHARSET=ISO-8859-1;ENCODING=QUOTED-PRINTABLE:M=FCller;Anna", "FN;QUOTED-PRINTABLE;CHARSET=UTF-8:Anna M=C3=", "=BCller",
 			"TEL;WORK;FAX:1", "NOTE;ENCODING=QUOTED-PRINTABLE:a; b=0D=0Ac\\d", "AGENT:", "PHOTO;ENCODING=BASE64;TYPE=JPEG:"+strings.Repeat("A", 2000), " "+strings.Repeat("A", 70), ""),
 			fax.Entry{Name: "Anna M\u00fcller", Given: "Anna", Family: "M\u00fcller", Numbers: []fax.Reachable{{Number: "1", Kind: fax.FaxNumber}}, Notes: "a; b\nc\\d"}, 1},
@@ -84,7 +103,13 @@ func TestFaults(t *testing.T) {
 		got = append(got, fmt.Sprint(x.Line, " ", x.Text))
 	}
 	all := strings.Join(got, "\n")
-	for _, want := range []string{"1 \"stray\" is not NAME:VALUE", "4 \"no colon here\" is not NAME:VALUE", "11 the character set \"KLINGON\"", "13 the property FN is outside", "14 the card that begins here has no END:VCARD line"} {
+	for _, want := range []string{
+		"1 \"stray\" is not NAME:VALUE",
+		"4 \"no colon here\" is not NAME:VALUE",
+		"11 the character set \"KLINGON\"",
+		"13 the property FN is outside",
+		"14 the card that begins here has no END:VCARD line",
+	} {
 		if !strings.Contains(all, want) {
 			t.Errorf("%q is not told:\n%s", want, all)
 		}
@@ -121,9 +146,29 @@ func TestApple(t *testing.T) {
 // Entries round-trip in every version.
 func TestRoundTrip(t *testing.T) {
 	entries := []fax.Entry{
-		{ID: "e1", Name: "Anna M\u00fcller", Given: "Anna", Family: "M\u00fcller; von", Company: "Court, High", Department: "Registry", Title: `back\slash`,
-			Numbers: []fax.Reachable{{Number: "+49 30 1", Kind: fax.FaxNumber, Preferred: true}, {Number: "2", Kind: fax.FaxHome}, {Number: "3", Kind: fax.WorkNumber, Label: "Büro 3, no fax"}, {Number: "4", Kind: fax.HomeNumber}, {Number: "5", Kind: fax.MobileNumber}, {Number: "6", Kind: fax.OtherNumber, Label: "pager"}},
-			Mails:   []fax.Mail{{Address: "a@example.org", Label: "work"}}, Categories: []string{"a,b", "c"}, Notes: "one\ntwo, " + strings.Repeat("\u00fc", 100), Favourite: true, UID: "u-1", Kept: []string{"ADR;TYPE=work:;;Street 1;;;;"}},
+		{
+			ID:         "e1",
+			Name:       "Anna M\u00fcller",
+			Given:      "Anna",
+			Family:     "M\u00fcller; von",
+			Company:    "Court, High",
+			Department: "Registry",
+			Title:      `back\slash`,
+			Numbers: []fax.Reachable{
+				{Number: "+49 30 1", Kind: fax.FaxNumber, Preferred: true},
+				{Number: "2", Kind: fax.FaxHome},
+				{Number: "3", Kind: fax.WorkNumber, Label: "Büro 3, no fax"},
+				{Number: "4", Kind: fax.HomeNumber},
+				{Number: "5", Kind: fax.MobileNumber},
+				{Number: "6", Kind: fax.OtherNumber, Label: "pager"},
+			},
+			Mails:      []fax.Mail{{Address: "a@example.org", Label: "work"}},
+			Categories: []string{"a,b", "c"},
+			Notes:      "one\ntwo, " + strings.Repeat("\u00fc", 100),
+			Favourite:  true,
+			UID:        "u-1",
+			Kept:       []string{"ADR;TYPE=work:;;Street 1;;;;"},
+		},
 		{ID: "e2", Name: "Bert"},
 	}
 	group := fax.BookGroup{ID: "g1", Name: "Team", Notes: "all", Members: []fax.Member{{Entry: "e1"}, {Entry: "e2"}, {Entry: "gone"}}}

@@ -3,7 +3,12 @@ package wire
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // AskAnswers lists the links between sent faxes and their answers.
-var AskAnswers = list[ByID]("answers", func(a *AnswerList) *[]fax.Answer { return &a.Answers }, Who{Scopes: fax.ScopeStatus}, "lists the answers to a sent fax, or the sent faxes that a received fax answers")
+var AskAnswers = list[ByID](
+	"answers",
+	func(a *AnswerList) *[]fax.Answer { return &a.Answers },
+	Who{Scopes: fax.ScopeStatus},
+	"lists the answers to a sent fax, or the sent faxes that a received fax answers",
+)
 
 // AnswerList is one batch of links between a sent fax and an answer.
 type AnswerList struct {

@@ -4,7 +4,12 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // Commands for merge conflicts.
 var (
-	AskConflicts       = list[Done]("conflicts", func(a *ConflictList) *[]fax.MergeConflict { return &a.Conflicts }, Who{Scopes: fax.ScopeStatus}, "lists the account's merge conflicts, and for an administrator everybody's")
+	AskConflicts = list[Done](
+		"conflicts",
+		func(a *ConflictList) *[]fax.MergeConflict { return &a.Conflicts },
+		Who{Scopes: fax.ScopeStatus},
+		"lists the account's merge conflicts, and for an administrator everybody's",
+	)
 	AskDismissConflict = once[ByID, Done]("dismiss-conflict", Who{Scopes: fax.ScopeAssign})
 )
 

@@ -4,7 +4,12 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // Commands for the delivery queue.
 var (
-	AskFindDeliveries = list[FindDeliveries]("find-deliveries", func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries }, administrators, "lists deliveries of all kinds: the failed ones, the pending ones, then the rest")
+	AskFindDeliveries = list[FindDeliveries](
+		"find-deliveries",
+		func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries },
+		administrators,
+		"lists deliveries of all kinds: the failed ones, the pending ones, then the rest",
+	)
 	AskRepeatDelivery = once[RepeatDelivery, Done]("repeat-delivery", administrators, "queues a delivery again, optionally for another target")
 	AskCancelDelivery = once[CancelDelivery, Done]("cancel-delivery", administrators)
 )

@@ -11,7 +11,12 @@ var (
 	AskRotateSecret      = once[DestinationByName, Token]("rotate-secret", administrators, "returns the destination's new secret; events also carry a signature with the old one for 24 hours")
 	AskDestinationHeader = safe[DestinationHeader, Done]("destination-header", administrators, "replaces or removes the header that authorizes the destination's requests")
 	AskTestDestination   = once[DestinationByName, ByID]("test-destination", administrators, "sends a test event and returns the fax ID that the event carries")
-	AskDeliveries        = list[DestinationByName]("deliveries", func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries }, administrators, "lists the events recently sent to the destination, then the pending events")
+	AskDeliveries        = list[DestinationByName](
+		"deliveries",
+		func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries },
+		administrators,
+		"lists the events recently sent to the destination, then the pending events",
+	)
 )
 
 // AddDestination adds a webhook.

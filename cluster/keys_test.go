@@ -83,7 +83,9 @@ func TestGossipKeyRotation(t *testing.T) {
 		if ring, err := west.Ledger().Ring(); err != nil || ring.InUse == 2 {
 			t.Errorf("the removed node has the new key: %+v, %v", ring, err)
 		}
-		if answer, err = south.keys.Rotate(testContext(t), []byte(`{"look":true}`)); err != nil || !strings.HasPrefix(string(answer), `{"serial":2,"generation":`) || !strings.HasSuffix(string(answer), `,"waits":[]}`) {
+		if answer, err = south.keys.Rotate(testContext(t), []byte(`{"look":true}`)); err != nil ||
+			!strings.HasPrefix(string(answer), `{"serial":2,"generation":`) ||
+			!strings.HasSuffix(string(answer), `,"waits":[]}`) {
 			t.Errorf("%s, %v", answer, err)
 		}
 	})

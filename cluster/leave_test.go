@@ -229,8 +229,11 @@ func TestRemovalThatLosesDocuments(t *testing.T) {
 		delete(w.nodes, "south")
 		waitFor(t, "the node is reported down", func() bool { return len(north.Presence().Alive()) == 1 })
 		var r leave.Removal
-		if err := north.adminCall(t, leave.MethodRemove, leave.RemoveOrder{Node: "south"}, &r); fax.KindOf(err) != fax.Conflict || !strings.Contains(err.Error(), "1 documents") || !strings.Contains(err.Error(), doc.Hash) {
-			t.Fatalf("%+v, %v", r, err)
+		refusal := north.adminCall(t, leave.MethodRemove, leave.RemoveOrder{Node: "south"}, &r)
+		if fax.KindOf(refusal) != fax.Conflict ||
+			!strings.Contains(refusal.Error(), "1 documents") ||
+			!strings.Contains(refusal.Error(), doc.Hash) {
+			t.Fatalf("%+v, %v", r, refusal)
 		}
 		if err := north.adminCall(t, leave.MethodRemove, leave.RemoveOrder{Node: "south", Force: true}, &r); err != nil || r.Documents != 1 {
 			t.Errorf("%+v, %v", r, err)

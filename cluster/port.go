@@ -64,9 +64,20 @@ func (c *Cluster) openPort(string) error {
 	known, names := c.opt.loadAddresses()
 	c.names = names
 	c.links = link.New(link.Config{
-		ID: c.id, Site: c.Site(), Network: network, Resolving: names.Over, Real: real, Starved: c.measured.starved, Members: c.roster, Others: c.table.Others, Ask: c.positions.Ask, AskOne: c.positions.Of, Logger: c.opt.Logger,
-		Ping: func(node string) bool { g := c.gossip.Load(); return g != nil && g.Ping(node) }, Links: &c.connectivity,
-		Dialled: c.dialled,
+		ID:        c.id,
+		Site:      c.Site(),
+		Network:   network,
+		Resolving: names.Over,
+		Real:      real,
+		Starved:   c.measured.starved,
+		Members:   c.roster,
+		Others:    c.table.Others,
+		Ask:       c.positions.Ask,
+		AskOne:    c.positions.Of,
+		Logger:    c.opt.Logger,
+		Ping:      func(node string) bool { g := c.gossip.Load(); return g != nil && g.Ping(node) },
+		Links:     &c.connectivity,
+		Dialled:   c.dialled,
 	})
 	listen := cmp.Or(c.opt.PeerListen, fmt.Sprintf(":%d", peer.Port))
 	own := func(name, key string) bool { return name == c.id.Name && c.id.Holds(key) } // regardless of the ledger

@@ -112,7 +112,12 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 		saved, err = w.save(ctx, stem)
 	}
 	if err == nil {
-		x.source.Note("backup", x.source.ID.Name, fmt.Sprintf("scheduled and verified: %s, %d documents, %d copied, %d missing", filepath.Base(saved.Path), saved.Documents, saved.Copied, saved.Lost)+saved.note())
+		x.source.Note(
+			"backup",
+			x.source.ID.Name,
+			fmt.Sprintf("scheduled and verified: %s, %d documents, %d copied, %d missing",
+				filepath.Base(saved.Path), saved.Documents, saved.Copied, saved.Lost)+saved.note(),
+		)
 	}
 	return saved, err
 }

@@ -18,7 +18,9 @@ func incompleteness(r Result, wantArchived bool, files []File) string {
 	case r.Alone:
 		return "the newest backup was made without quorum and may be out of date, so older backups are kept; once this node has a quorum, choose Test and save under Backup"
 	case wantArchived && !r.ArchivedIncluded:
-		return fmt.Sprintf("the newest backup lacks %d documents of the object store that do not fit on its disk, so older backups are kept; choose a larger disk with faxmeshd backup-folder, or set [BACKUP] NOARCHIVED", r.Archived)
+		return fmt.Sprintf("the newest backup lacks %d documents of the object store that do not fit on its disk, "+
+			"so older backups are kept; choose a larger disk with faxmeshd backup-folder, or set [BACKUP] NOARCHIVED",
+			r.Archived)
 	case r.Lost > 0:
 		return fmt.Sprintf("the newest backup lacks %d documents that no reachable node has, so older backups are kept; faxmeshd missing lists the faxes", r.Lost)
 	}

@@ -44,7 +44,10 @@ func LoadKey(file, dir string, create bool) (*Key, error) {
 	text, err := os.ReadFile(file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && marked:
-		return nil, fmt.Errorf("%s is missing, and the documents in %s cannot be decrypted without it; restore it from a backup or, if it is lost, move %s away so that this node fetches its documents from the other nodes", file, dir, dir)
+		return nil, fmt.Errorf("%s is missing, and the documents in %s cannot be decrypted without it; "+
+			"restore it from a backup or, if it is lost, "+
+			"move %s away so that this node fetches its documents from the other nodes",
+			file, dir, dir)
 	case errors.Is(err, fs.ErrNotExist) && !create:
 		return nil, nil
 	case errors.Is(err, fs.ErrNotExist):

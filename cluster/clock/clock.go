@@ -174,7 +174,8 @@ func (c *Clocks) report(peerOffsets map[string]time.Duration) {
 func (c *Clocks) Warnings(now time.Time, peerOffsets map[string]time.Duration) (warnings []string) {
 	if c.cfg.ID.WrongTime(now) {
 		from, until := c.cfg.ID.AuthorityTimes()
-		warnings = append(warnings, fmt.Sprintf("the clock of node %s reads %s, which cannot be right: the cluster's certificates are valid from %s to %s; the node rejects all peers until its clock is corrected",
+		warnings = append(warnings, fmt.Sprintf("the clock of node %s reads %s, which cannot be right: "+
+			"the cluster's certificates are valid from %s to %s; the node rejects all peers until its clock is corrected",
 			c.cfg.ID.Name, now.UTC().Format(time.DateTime), from.Format(time.DateOnly), until.Format(time.DateOnly)))
 	}
 	right, known := medianOffset(slices.Collect(maps.Values(peerOffsets)))

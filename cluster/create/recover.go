@@ -79,9 +79,13 @@ func Recover(ctx context.Context, node datadir.Node, apply bool) (r Recovery, er
 	for _, o := range r.Others {
 		switch {
 		case o.Leader != "":
-			return r, fax.Errorf(fax.Conflict, "node %s is up and follows the leader %s, so there is a quorum; start this node with faxmeshd run, or remove it by running faxmeshd remove on a running node", o.Name, o.Leader)
+			return r, fax.Errorf(fax.Conflict, "node %s is up and follows the leader %s, so there is a quorum; "+
+				"start this node with faxmeshd run, or remove it by running faxmeshd remove on a running node",
+				o.Name, o.Leader)
 		case o.Index > r.Index:
-			return r, fax.Errorf(fax.Conflict, "node %s has a newer ledger (entry %d; this node has entry %d): start this node again, then stop that one and run faxmeshd recover there", o.Name, o.Index, r.Index)
+			return r, fax.Errorf(fax.Conflict, "node %s has a newer ledger (entry %d; this node has entry %d): "+
+				"start this node again, then stop that one and run faxmeshd recover there",
+				o.Name, o.Index, r.Index)
 		}
 	}
 	if err := r.findMissing(ctx, l, id, node); err != nil {

@@ -19,7 +19,9 @@ func checkMounted(dir string, l *ledger.Ledger) error {
 		if err != nil {
 			return err
 		}
-		return fmt.Errorf("%s is empty; mount the disk with this node's documents or, if they are lost, create the directory %s so that this node fetches them from the other nodes", dir, filepath.Join(dir, "tmp"))
+		return fmt.Errorf("%s is empty; mount the disk with this node's documents or, if they are lost, "+
+			"create the directory %s so that this node fetches them from the other nodes",
+			dir, filepath.Join(dir, "tmp"))
 	}
 	return nil
 }

@@ -45,7 +45,13 @@ func openFeed(t *testing.T, notes int) *Feed {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	node, err := consensus.Open(consensus.Config{Name: "north", Dir: filepath.Join(dir, "raft"), Machine: consensus.OverLedger(l), Stream: noPeers{make(chan struct{})}, Logger: slog.New(slog.DiscardHandler)})
+	node, err := consensus.Open(consensus.Config{
+		Name:    "north",
+		Dir:     filepath.Join(dir, "raft"),
+		Machine: consensus.OverLedger(l),
+		Stream:  noPeers{make(chan struct{})},
+		Logger:  slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

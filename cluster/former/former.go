@@ -124,7 +124,9 @@ func (f Job) importJob() []ledger.Command {
 		commands = f.outcome()
 	}
 	if f.formerID != "" {
-		commands = append(commands, f.comment("renamed-", fmt.Sprintf("server %s accepted this fax as %s while it was disconnected from the other servers, which used that ID for another fax. Both were kept",
+		commands = append(commands, f.comment("renamed-", fmt.Sprintf(
+			"server %s accepted this fax as %s while it was disconnected from the other servers, "+
+				"which used that ID for another fax. Both were kept",
 			f.Node, f.formerID)))
 	}
 	text := ""

@@ -44,7 +44,13 @@ func TestMayLeave(t *testing.T) {
 		"after the call":           {members: []members.Status{north, south}, lines: busy, order: Order{WhenDone: true}},
 		"in spite of the call":     {members: []members.Status{north, south}, lines: busy, order: Order{Force: true}},
 	} {
-		leaver := NewLeaver(Config{ID: &peer.Identity{Name: "north"}, Ledger: l, Status: func() []members.Status { return c.members }, Lines: func() []fax.LineState { return c.lines }, CutOff: func() bool { return c.cutOff }})
+		leaver := NewLeaver(Config{
+			ID:     &peer.Identity{Name: "north"},
+			Ledger: l,
+			Status: func() []members.Status { return c.members },
+			Lines:  func() []fax.LineState { return c.lines },
+			CutOff: func() bool { return c.cutOff },
+		})
 		err := leaver.mayLeave(c.order)
 		if (err == nil) != (c.text == "") || err != nil && (fax.KindOf(err) != c.kind || !strings.Contains(err.Error(), c.text)) {
 			t.Errorf("%s: %v, want %v with %q", name, err, c.kind, c.text)

@@ -179,10 +179,14 @@ func (m *Remover) RemoveFor(ctx context.Context, account string, request RemoveO
 	switch {
 	case request.Force:
 	case !r.Checked:
-		return r, fax.Errorf(fax.Conflict, "cannot check whether the other nodes have all required documents (%v); %d documents were not found on the nodes checked; retry when all nodes are up, or remove %s anyway with --force",
+		return r, fax.Errorf(fax.Conflict, "cannot check whether the other nodes have all required documents (%v); "+
+			"%d documents were not found on the nodes checked; "+
+			"retry when all nodes are up, or remove %s anyway with --force",
 			err, r.Documents, request.Node)
 	case r.Documents > 0:
-		return r, fax.Errorf(fax.Conflict, "%d documents needed by faxes are on no other live node: %s (not counting documents already recorded as lost); bring %s back and run faxmeshd leave on it, or accept their loss with --force",
+		return r, fax.Errorf(fax.Conflict, "%d documents needed by faxes are on no other live node: "+
+			"%s (not counting documents already recorded as lost); "+
+			"bring %s back and run faxmeshd leave on it, or accept their loss with --force",
 			r.Documents, listHashes(lost), request.Node)
 	}
 	all := m.allUp(request.Node)

@@ -110,7 +110,9 @@ func (l *Links) Warnings() (warnings []string) {
 	defer l.narrowPaths.mu.Unlock()
 	for _, addr := range slices.Sorted(maps.Keys(l.paths)) {
 		if n := l.paths[addr]; n.confirmed {
-			warnings = append(warnings, fmt.Sprintf("large packets get lost between node %s and %s, at %s: %s. Until this is fixed, the nodes use small packets", l.cfg.ID.Name, n.node, addr, path.Advice(n.segment)))
+			warnings = append(warnings, fmt.Sprintf("large packets get lost between node %s and %s, at %s: %s. "+
+				"Until this is fixed, the nodes use small packets",
+				l.cfg.ID.Name, n.node, addr, path.Advice(n.segment)))
 		}
 	}
 	return warnings

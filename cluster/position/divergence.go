@@ -80,7 +80,10 @@ func (x *Exchange) Watch(ctx context.Context) {
 			continue
 		}
 		if found++; found == divergedChecks {
-			x.cfg.Astray(fmt.Sprintf("the ledger of node %s has diverged from the other nodes (entry %d): they were rolled back, or its disk or memory is failing. Run faxmeshd remove %s on another node, check the machine, and join again with --fresh, which hands over its faxes",
+			x.cfg.Astray(fmt.Sprintf("the ledger of node %s has diverged from the other nodes (entry %d): "+
+				"they were rolled back, or its disk or memory is failing. "+
+				"Run faxmeshd remove %s on another node, check the machine, "+
+				"and join again with --fresh, which hands over its faxes",
 				x.cfg.ID.Name, s.index, x.cfg.ID.Name))
 			return
 		}

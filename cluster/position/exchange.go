@@ -84,10 +84,29 @@ func (x *Exchange) Own() Position {
 	logged, term := x.cfg.Raft().Logged()
 	ring, trust := x.cfg.Keys()
 	record, _ := x.cfg.Ledger.ActivityMark(0) // zero after an error, which is not compared
-	return Position{Index: index, Chain: hex.EncodeToString(chain[:]), State: x.stateAt(index), Logged: max(logged, index), Term: term, Leader: x.cfg.Leader(), Run: x.history.run, Ring: ring, Trust: trust,
-		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(), Routes: x.cfg.Routes(),
-		SoleSince: x.cfg.SoleSince(), Stopping: x.cfg.Stopping != nil && x.cfg.Stopping(), Offers: x.cfg.Offers != nil && x.cfg.Offers(),
-		Record: record, SoleVoter: x.cfg.Raft().SoleVoter(), Started: x.started, RolledBack: x.history.justRolledBack(), Doubts: x.cfg.Doubts != nil && x.cfg.Doubts()}
+	return Position{
+		Index:      index,
+		Chain:      hex.EncodeToString(chain[:]),
+		State:      x.stateAt(index),
+		Logged:     max(logged, index),
+		Term:       term,
+		Leader:     x.cfg.Leader(),
+		Run:        x.history.run,
+		Ring:       ring,
+		Trust:      trust,
+		Clock:      fax.At(time.Now()),
+		Version:    x.cfg.Version,
+		Health:     x.cfg.Health(),
+		Routes:     x.cfg.Routes(),
+		SoleSince:  x.cfg.SoleSince(),
+		Stopping:   x.cfg.Stopping != nil && x.cfg.Stopping(),
+		Offers:     x.cfg.Offers != nil && x.cfg.Offers(),
+		Record:     record,
+		SoleVoter:  x.cfg.Raft().SoleVoter(),
+		Started:    x.started,
+		RolledBack: x.history.justRolledBack(),
+		Doubts:     x.cfg.Doubts != nil && x.cfg.Doubts(),
+	}
 }
 
 // Answer serves the RPC that asks for this node's Raft log position. body may hold the

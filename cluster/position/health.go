@@ -22,9 +22,13 @@ type Health struct {
 func (h Health) DiskLatency(node string) string {
 	switch {
 	case h.Stalled:
-		return fmt.Sprintf("the disk of node %s is not responding: the node accepts no new work, and resumes automatically when the disk responds; check the storage, and backups or snapshots of the machine", node)
+		return fmt.Sprintf("the disk of node %s is not responding: the node accepts no new work, "+
+			"and resumes automatically when the disk responds; check the storage, and backups or snapshots of the machine",
+			node)
 	case h.SlowDisk():
-		return fmt.Sprintf("the disk of node %s is slow: a write takes %v, so changes and failover take longer; move the data directory to faster storage, or set [NODE] VOTE=0", node, h.Write.Round(10*time.Millisecond))
+		return fmt.Sprintf("the disk of node %s is slow: a write takes %v, so changes and failover take longer; "+
+			"move the data directory to faster storage, or set [NODE] VOTE=0",
+			node, h.Write.Round(10*time.Millisecond))
 	}
 	return ""
 }

@@ -230,7 +230,9 @@ func (x *Exchange) queryPeers(ctx context.Context) {
 		x.cfg.Logger.Error("this node's data directory was rolled back to an earlier state: the node stays out of elections until it has caught up. "+
 			"Do not restore a node from a copy of its directory; join with a new directory instead",
 			"by", name, "term", opened.Term, "entry", opened.Index, "stood_at_term", p.Before.Term, "stood_at_entry", p.Before.Index)
-		x.cfg.Note("old-directory", x.cfg.ID.Name, fmt.Sprintf("the log had reached entry %d of term %d, but the node started at entry %d of term %d", p.Before.Index, p.Before.Term, opened.Index, opened.Term))
+		x.cfg.Note("old-directory", x.cfg.ID.Name, fmt.Sprintf(
+			"the log had reached entry %d of term %d, but the node started at entry %d of term %d",
+			p.Before.Index, p.Before.Term, opened.Index, opened.Term))
 		if x.cfg.RolledBack != nil {
 			x.cfg.RolledBack(ctx)
 		}

@@ -83,6 +83,8 @@ func (x *Exchange) StateFault() string {
 	if x.state.differs == nil {
 		return ""
 	}
-	return fmt.Sprintf("node %s has applied the same changes as %s, but its data differs, so users may get different answers there; back up both sides, then remove the node and join it again with --fresh",
+	return fmt.Sprintf("node %s has applied the same changes as %s, but its data differs, "+
+		"so users may get different answers there; "+
+		"back up both sides, then remove the node and join it again with --fresh",
 		x.cfg.ID.Name, strings.Join(x.state.differs, ", "))
 }

@@ -69,7 +69,10 @@ func (r *Replica) Put(ctx context.Context, content io.Reader) (doc fax.Document,
 	case ctx.Err() != nil:
 		return doc, copies, ctx.Err()
 	default:
-		return doc, copies, fax.Errorf(fax.Unavailable, "the document is stored on only %d of the %d required nodes, and no other node can store it now; retry in a few minutes, and ask an administrator to check for nodes that are down or full: faxmesh admin nodes", copies, want)
+		return doc, copies, fax.Errorf(fax.Unavailable, "the document is stored on only %d of the %d required nodes, "+
+			"and no other node can store it now; retry in a few minutes, "+
+			"and ask an administrator to check for nodes that are down or full: faxmesh admin nodes",
+			copies, want)
 	}
 }
 

@@ -80,10 +80,28 @@ func (w *testCluster) start(t testing.TB, copies int, names ...string) {
 		w.mu.Lock()
 		w.nodes[name] = n
 		w.mu.Unlock()
-		n.Replica = Open(Config{Name: name, Store: store, Cache: cache, CacheLimit: n.cacheLimit.Load, Copies: copies, Listener: w.uplink(name).listener(n.listen), Dial: w.uplink(name).dialer(w.dial),
-			Traits: w.traitsOf, Branches: w.branchList, Foreign: w.foreign(n),
-			Others: func() []string { return w.others(name) }, Members: func() []string { return w.members(name) },
-			Sites: w.sites, Suspended: func(n string) bool { return w.suspended.Load() == n }, Alone: w.cutOff.Load, Records: nodeRecords{w, n}, Admit: n.admit, Alarm: n.alarm, Ages: filepath.Join(t.TempDir(), "ages.json"), Logger: logger})
+		n.Replica = Open(Config{
+			Name:       name,
+			Store:      store,
+			Cache:      cache,
+			CacheLimit: n.cacheLimit.Load,
+			Copies:     copies,
+			Listener:   w.uplink(name).listener(n.listen),
+			Dial:       w.uplink(name).dialer(w.dial),
+			Traits:     w.traitsOf,
+			Branches:   w.branchList,
+			Foreign:    w.foreign(n),
+			Others:     func() []string { return w.others(name) },
+			Members:    func() []string { return w.members(name) },
+			Sites:      w.sites,
+			Suspended:  func(n string) bool { return w.suspended.Load() == n },
+			Alone:      w.cutOff.Load,
+			Records:    nodeRecords{w, n},
+			Admit:      n.admit,
+			Alarm:      n.alarm,
+			Ages:       filepath.Join(t.TempDir(), "ages.json"),
+			Logger:     logger,
+		})
 		t.Cleanup(func() { n.Close() })
 	}
 }

@@ -26,6 +26,8 @@ func (r *Report) CheckMachine(node string, health position.Health, suspended, an
 		if !answered {
 			cause = "is full or not responding"
 		}
-		r.warn(fax.AlarmDisk, node, "full", fmt.Sprintf("the disk of node %s %s: the node finishes its calls, but accepts no new work and stores no cluster changes; it resumes automatically once you free some space", node, cause))
+		r.warn(fax.AlarmDisk, node, "full", fmt.Sprintf("the disk of node %s %s: the node finishes its calls, "+
+			"but accepts no new work and stores no cluster changes; it resumes automatically once you free some space",
+			node, cause))
 	}
 }

@@ -92,7 +92,10 @@ type Answer struct {
 const oneVoterWarning = "only one node is a voter: if it fails, the cluster loses its quorum; with three nodes any one may fail"
 
 func awayWarning(node string) string {
-	return fmt.Sprintf("node %s is away; if it will not return, remove it with faxmeshd remove %s. Faxes that it accepted without a quorum are passed to the cluster if its machine joins again. If it is running at a new address: faxmeshd locate NEW-ADDRESS", node, node)
+	return fmt.Sprintf("node %s is away; if it will not return, remove it with faxmeshd remove %s. "+
+		"Faxes that it accepted without a quorum are passed to the cluster if its machine joins again. "+
+		"If it is running at a new address: faxmeshd locate NEW-ADDRESS",
+		node, node)
 }
 
 // Advice returns warnings about problems that need an administrator's attention.

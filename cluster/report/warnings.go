@@ -14,7 +14,11 @@ import (
 // unreachable. It suggests only steps that work without a quorum.
 func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hindrance) (warnings []string) {
 	warn := func(format string, args ...any) { warnings = append(warnings, fmt.Sprintf(format, args...)) }
-	warn("node %s is cut off from the majority of the voters (no quorum): it goes on alone and accepts, sends and receives faxes, but refuses changes that need a quorum, such as account changes. Its work is merged automatically when the network is back", r.Node)
+	warn("node %s is cut off from the majority of the voters (no quorum): "+
+		"it goes on alone and accepts, sends and receives faxes, "+
+		"but refuses changes that need a quorum, such as account changes. "+
+		"Its work is merged automatically when the network is back",
+		r.Node)
 	var silent, refusing, mismatched []string
 	for _, m := range r.Members {
 		if m.Name == r.Node || m.Answered {
@@ -34,7 +38,10 @@ func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hin
 			silent = append(silent, at)
 		}
 	}
-	rejoin := fmt.Sprintf("stop this node and join it again, which hands over the faxes that only it has: faxmeshd join --fresh --data %s --name %s --token TOKEN HOST:PORT. Create the token on a node that has a quorum: faxmesh admin token", dataDir, r.Node)
+	rejoin := fmt.Sprintf("stop this node and join it again, which hands over the faxes that only it has: "+
+		"faxmeshd join --fresh --data %s --name %s --token TOKEN HOST:PORT. "+
+		"Create the token on a node that has a quorum: faxmesh admin token",
+		dataDir, r.Node)
 	if len(refusing) > 0 {
 		warn("these nodes respond but no longer accept %s as a member: %s. This node was removed while it was unreachable; %s", r.Node, strings.Join(refusing, ", "), rejoin)
 	}
@@ -42,11 +49,17 @@ func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hin
 		warn("node %s found unexpected nodes at the addresses of its peers: %s. If these machines have rejoined since %s last reached them, %s", r.Node, strings.Join(mismatched, ", "), r.Node, rejoin)
 	}
 	if len(silent) > 0 {
-		warn("no answer from %s: check that they are running, that the network or VPN to them is up, and that firewalls allow TCP and UDP on these ports in both directions. If their addresses have changed: faxmeshd locate --data %s NEW-ADDRESS...", strings.Join(silent, ", "), dataDir)
+		warn("no answer from %s: check that they are running, that the network or VPN to them is up, "+
+			"and that firewalls allow TCP and UDP on these ports in both directions. "+
+			"If their addresses have changed: faxmeshd locate --data %s NEW-ADDRESS...",
+			strings.Join(silent, ", "), dataDir)
 	}
 	if len(silent) > 0 && len(refusing)+len(mismatched) == 0 {
 		warn("if several nodes were stopped, start them all: the last one may have the only vote")
-		warn("only if the other nodes are permanently lost, for example in a fire: stop this node and run faxmeshd recover --data %s, which shows its state and how to continue with this node alone", dataDir)
+		warn("only if the other nodes are permanently lost, for example in a fire: "+
+			"stop this node and run faxmeshd recover --data %s, "+
+			"which shows its state and how to continue with this node alone",
+			dataDir)
 	}
 	return warnings
 }

@@ -90,7 +90,10 @@ func (c *Courier) checkClock(now time.Time, off, fastest time.Duration) error {
 	before := time.Duration(c.clockOffset.Swap(int64(off)))
 	if off.Abs() > maxClockOffset {
 		if before.Abs() <= maxClockOffset {
-			c.cfg.Alarm("clock-wrong", c.cfg.Name, fmt.Sprintf("the other nodes' clocks are %v ahead of this node's; profile and address book changes are held back until the clock is corrected", off.Round(time.Second)))
+			c.cfg.Alarm("clock-wrong", c.cfg.Name, fmt.Sprintf(
+				"the other nodes' clocks are %v ahead of this node's; "+
+					"profile and address book changes are held back until the clock is corrected",
+				off.Round(time.Second)))
 		}
 		return nil
 	}
@@ -160,7 +163,10 @@ func (c *Courier) check(node string) (compared bool, err error) {
 	if n == 0 {
 		return true, nil
 	}
-	c.cfg.Alarm("roaming-repaired", node, fmt.Sprintf("profiles and address books differed between nodes %s and %s (%d of %d checksums did not match) and are being merged; check the disks of both nodes", c.cfg.Name, node, n, 8*len(which)))
+	c.cfg.Alarm("roaming-repaired", node, fmt.Sprintf(
+		"profiles and address books differed between nodes %s and %s (%d of %d checksums did not match) "+
+			"and are being merged; check the disks of both nodes",
+		c.cfg.Name, node, n, 8*len(which)))
 	return true, c.repair(node, which)
 }
 

@@ -79,7 +79,9 @@ func (a *app) localSettings(dir string, flags settings.Layer) (settings.Layer, e
 		return s.Value != "" && (s.Name() == "SETUP.FOUNDER" || s.Name() == "SETUP.PEERS")
 	}
 	if missing && !slices.ContainsFunc(local, setsUp) {
-		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; create one with faxmeshd init or faxmeshd join, or set [SETUP] in a container (docs/setup/containers.md)", dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
+		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; "+
+			"create one with faxmeshd init or faxmeshd join, or set [SETUP] in a container (docs/setup/containers.md)",
+			dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
 	}
 	return local, nil
 }

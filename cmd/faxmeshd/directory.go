@@ -71,5 +71,12 @@ failed single sign-ons of the last day.`,
 	test.Flags().BoolVar(&passwordStdin, "password-stdin", false, "read the person's password from the first line of standard input")
 	test.Flags().StringVar(&passwordFile, "password-file", "", "read the person's password from the first line of this file")
 	test.MarkFlagsMutuallyExclusive("password-stdin", "password-file")
-	return group("directory", "Test sign-on with LDAP, Active Directory or OpenID Connect", "  faxmeshd directory test\n  faxmeshd directory test jsmith --password-file jsmith.pw\n  faxmeshd directory test --oidc", test)
+	return group(
+		"directory",
+		"Test sign-on with LDAP, Active Directory or OpenID Connect",
+		"  faxmeshd directory test\n"+
+			"  faxmeshd directory test jsmith --password-file jsmith.pw\n"+
+			"  faxmeshd directory test --oidc",
+		test,
+	)
 }

@@ -18,7 +18,9 @@ func TestChooseSite(t *testing.T) {
 		if err != nil || s.site != want || !strings.Contains(prompts.String(), "2  Köln") {
 			t.Errorf("%q chose %q, %v\n%s", answers, s.site, err, &prompts)
 		}
-		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "new main site, so it gets no area code or trunk that is stored for another site (Bonn, Köln)") != (want == "Ulm" || want == "Born") {
+		const newSite = "new main site, so it gets no area code or trunk that is stored for another site (Bonn, Köln)"
+		notice := newSiteNotice(sites, s.site)
+		if strings.Contains(notice, newSite) != (want == "Ulm" || want == "Born") {
 			t.Errorf("the notice for %s is %q", want, notice)
 		}
 	}

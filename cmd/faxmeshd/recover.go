@@ -87,11 +87,16 @@ func (a *app) recover(ctx context.Context, dir string, yes bool) error {
 	a.printLine("faxes that recovery holds for faxmeshd review, because the lost nodes may have sent them: %d", r.Held)
 	switch {
 	case !yes:
-		a.printLine("\ndry run: nothing was changed. Recovery discards changes committed after entry %d and\npermanently removes these nodes: %s. To proceed: faxmeshd recover --data %s --yes", r.Index, cmp.Or(strings.Join(removed, ", "), "none"), dir)
+		a.printLine("\ndry run: nothing was changed. Recovery discards changes committed after entry %d and\n"+
+			"permanently removes these nodes: %s. To proceed: faxmeshd recover --data %s --yes",
+			r.Index, cmp.Or(strings.Join(removed, ", "), "none"), dir)
 	case len(kept) == 0:
 		a.printLine("\n%s is now the only node of its cluster. Start it, then add the other nodes with faxmeshd join --fresh:\n  %s", r.Node, startCommand(dir))
 	default:
-		a.printLine("\nthe cluster now consists of %s, %s. Start this node now; the others follow it without a restart. Add removed nodes with faxmeshd join --fresh:\n  %s", r.Node, strings.Join(kept, ", "), startCommand(dir))
+		a.printLine("\nthe cluster now consists of %s, %s. "+
+			"Start this node now; the others follow it without a restart. "+
+			"Add removed nodes with faxmeshd join --fresh:\n  %s",
+			r.Node, strings.Join(kept, ", "), startCommand(dir))
 	}
 	return nil
 }

@@ -122,7 +122,15 @@ func (a *app) showReview(r cluster.Review) error {
 	w := tabwriter.NewWriter(a.Out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(w, "FAX\tDUE\tSENDER\tNUMBER\tCONFIRMED\tTITLE")
 	for _, j := range r.Held {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d of %d\t%s\n", j.ID, formatTime(max(j.Submitted, j.NotBefore)), terminal.Clean(j.Owner), terminal.Clean(j.Number), j.Confirmed, j.Fax.Pages, terminal.Clean(j.Title))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d of %d\t%s\n",
+			j.ID,
+			formatTime(max(j.Submitted, j.NotBefore)),
+			terminal.Clean(j.Owner),
+			terminal.Clean(j.Number),
+			j.Confirmed,
+			j.Fax.Pages,
+			terminal.Clean(j.Title),
+		)
 	}
 	return w.Flush()
 }

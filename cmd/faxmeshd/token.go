@@ -217,7 +217,13 @@ func clusterOptions(dir string, values *settings.Values, log *slog.Logger) clust
 		ClientAddr:     dialAddress(s.Client),
 		ClientListen:   s.Client.Bind,
 		InheritedAddrs: err == nil && inheritsAddrs(f, values),
-		Storage:        cluster.Storage{Copies: s.Copies, Plain: s.Plain, OwnSite: !values.Flag("STORAGE", "OTHERSITES"), Cache: cmp.Or(s.Cache, -1), Room: diskspace.Limits{Quota: s.Quota, MinFree: s.MinFree}},
-		Logger:         log,
+		Storage: cluster.Storage{
+			Copies:  s.Copies,
+			Plain:   s.Plain,
+			OwnSite: !values.Flag("STORAGE", "OTHERSITES"),
+			Cache:   cmp.Or(s.Cache, -1),
+			Room:    diskspace.Limits{Quota: s.Quota, MinFree: s.MinFree},
+		},
+		Logger: log,
 	}
 }

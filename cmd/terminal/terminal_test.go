@@ -75,7 +75,9 @@ func TestPasswords(t *testing.T) {
 			t.Errorf("%.20q gives %q, %v", text, got, err)
 		}
 	}
-	if _, err := (Terminal{In: strings.NewReader("secret\n"), Err: &bytes.Buffer{}}).Ask("Password: ", "use --password-stdin"); Status(err) != Usage || !strings.Contains(err.Error(), "use --password-stdin") {
+	piped := Terminal{In: strings.NewReader("secret\n"), Err: &bytes.Buffer{}}
+	_, err := piped.Ask("Password: ", "use --password-stdin")
+	if Status(err) != Usage || !strings.Contains(err.Error(), "use --password-stdin") {
 		t.Errorf("asking without a terminal gives %v", err)
 	}
 }

@@ -48,7 +48,13 @@ func (s *env) submitOverSIP(ctx context.Context, c *clerk) (fax.Job, error) {
 	if err != nil {
 		return job, fmt.Errorf("submit the SIP fax: %w", err)
 	}
-	s.timeline.print("south", "sip-submitted", fmt.Sprintf("admin submits a note for %s; south calls west over SIP on port %s, in real time", sipNumber, port(s.site("west").sipAddr)), fields{"job": job.ID})
+	s.timeline.print(
+		"south",
+		"sip-submitted",
+		fmt.Sprintf("admin submits a note for %s; south calls west over SIP on port %s, in real time",
+			sipNumber, port(s.site("west").sipAddr)),
+		fields{"job": job.ID},
+	)
 	return job, nil
 }
 

@@ -67,7 +67,10 @@ var systemUser = regexp.MustCompile(`(sudo -u|^\s*(?:[0-9*][0-9*,/-]* +){5}) ?fa
 
 // prose lists words that may follow the program's name in ordinary text without being
 // commands.
-var prose = []string{"activity", "authority", "backup", "cluster", "document", "faxmeshd", "gossip", "has", "ledger", "node", "notification", "object", "protocol", "server", "sessions", "simulated", "demo", "pdf-worker"}
+var prose = []string{
+	"activity", "authority", "backup", "cluster", "document", "faxmeshd", "gossip", "has", "ledger", "node",
+	"notification", "object", "protocol", "server", "sessions", "simulated", "demo", "pdf-worker",
+}
 
 // mentions returns the commands of program that appear in line, each split into words.
 // source is true for a line of Go code and false for Markdown.

@@ -52,7 +52,9 @@ func (l *loginOptions) resolve(arg string, c settings.Client, last home.LastLogi
 	}
 	if account == "" {
 		if !named && configured != "" && arg != "" {
-			return terminal.Usagef("no account given; use: faxmesh login ACCOUNT@%s (a name without @ is read as a host; to log in as account %s at the configured server, type: faxmesh login %s@)", host, host, host)
+			return terminal.Usagef("no account given; use: faxmesh login ACCOUNT@%s (a name without @ is read as a host; "+
+				"to log in as account %s at the configured server, type: faxmesh login %s@)",
+				host, host, host)
 		}
 		return terminal.Usagef("no account given; use: faxmesh login ACCOUNT@%s", host)
 	}

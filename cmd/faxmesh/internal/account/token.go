@@ -79,7 +79,10 @@ func (a *app) apiTokenCreate() *cobra.Command {
 					return a.JSON(createdToken{token, secret})
 				}
 				if s := c.Session(); scopes.Has(fax.ScopeSend) && severalLocations(s.Nodes) {
-					fmt.Fprintf(a.Err, "with this token, numbers without a country code are treated as local to the site of node %s; to use another site, create the token while logged in there\n", terminal.Clean(s.Origin))
+					fmt.Fprintf(a.Err,
+						"with this token, numbers without a country code are treated as local to the site of node %s; "+
+							"to use another site, create the token while logged in there\n",
+						terminal.Clean(s.Origin))
 				}
 				fmt.Fprintf(a.Err, "created token %s with scopes %s, %s; save its secret, which is not shown again:\n", name, scopes, expiryText(until))
 				fmt.Fprintln(a.Out, secret)

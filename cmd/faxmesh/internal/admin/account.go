@@ -17,21 +17,38 @@ import (
 )
 
 func (a *app) accountCommand() *cobra.Command {
-	return terminal.Group(&cobra.Command{
-		Use:   "account",
-		Short: "Manage accounts and their rights",
-		Long: `Manage accounts and their rights.
+	return terminal.Group(
+		&cobra.Command{
+			Use:   "account",
+			Short: "Manage accounts and their rights",
+			Long: `Manage accounts and their rights.
 
 Rights: send, see-received, assign, see-all, administer, see-department,
 assign-department, edit-shared-book, send-urgent, delete, audit, helpdesk,
 send-for-others. The name of a built-in group (faxmesh admin group list) is
 shorthand for its rights. An account has its own rights plus those of its
 groups.`,
-		Example: `  faxmesh admin account add records --rights send,see-received,assign
+			Example: `  faxmesh admin account add records --rights send,see-received,assign
   faxmesh admin account set records --rights individual
   faxmesh admin account remove records`,
-	}, a.accountAdd(), a.accountImport(), a.accountExport(), a.accountRemove(), a.accountList(), a.accountSet(), a.accountRights(), a.accountPassword(), a.accountUnlock(), a.accountResetTOTP(), a.accountLink(), a.accountUnlink(),
-		a.accountBlock(), a.accountUnblock(), a.accountOffboard(), a.accountHelpdesk())
+		},
+		a.accountAdd(),
+		a.accountImport(),
+		a.accountExport(),
+		a.accountRemove(),
+		a.accountList(),
+		a.accountSet(),
+		a.accountRights(),
+		a.accountPassword(),
+		a.accountUnlock(),
+		a.accountResetTOTP(),
+		a.accountLink(),
+		a.accountUnlink(),
+		a.accountBlock(),
+		a.accountUnblock(),
+		a.accountOffboard(),
+		a.accountHelpdesk(),
+	)
 }
 
 // addedAccount is the output of account add --json.

@@ -32,7 +32,16 @@ func (a *app) adminCommand() *cobra.Command {
 	terminal.HelpSection(admin, "Cluster", a.nodesCommand(), a.drainCommand(), a.resumeLinesCommand(), a.joinTokenCommand(), a.joinTokensCommand(), a.settingCommand(),
 		a.testSettingsCommand(), a.proveCommand(), a.retentionCommand(), a.readingCommand(), a.policyCommand(), a.webhookCommand(),
 		a.destinationCommand(), a.exportConfigurationCommand(), a.applyConfigurationCommand(), a.faxImportCommand())
-	terminal.HelpSection(admin, "Monitoring", a.alarmCommand(), a.deliveryCommand(), a.attentionCommand(), a.activityCommand(), a.reportCommand(), a.callsCommand(), a.callLogCommand(), a.recordingCommand())
+	terminal.HelpSection(admin, "Monitoring",
+		a.alarmCommand(),
+		a.deliveryCommand(),
+		a.attentionCommand(),
+		a.activityCommand(),
+		a.reportCommand(),
+		a.callsCommand(),
+		a.callLogCommand(),
+		a.recordingCommand(),
+	)
 	a.AddJSON(admin)
 	return admin
 }

@@ -69,7 +69,9 @@ entries. In a terminal, you are asked to confirm before anything is written.`,
 	cmd.Flags().StringVar(&format, "format", "", "file format: vcard, csv, xlsx, ldif or hylafax (default: detect)")
 	cmd.Flags().StringVar(&charset, "charset", "", "character encoding of a text file, e.g. windows-1250 (default: detect)")
 	cmd.Flags().StringArrayVar(&columns, "column", nil, "map an unrecognized column to a field, e.g. \"Nr 2=fax\" (repeatable)")
-	cmd.Flags().StringVar(&opts.sameName, "same-name", string(intake.SameNameAuto), "what to do if only the name matches an existing entry: replace its numbers, add a second entry, or decide automatically (replace, add or auto)")
+	cmd.Flags().StringVar(&opts.sameName, "same-name", string(intake.SameNameAuto),
+		"what to do if only the name matches an existing entry: "+
+			"replace its numbers, add a second entry, or decide automatically (replace, add or auto)")
 	cmd.Flags().BoolVar(&opts.complete, "complete", false, "the file lists the whole book: remove the fax numbers of all other entries")
 	cmd.Flags().BoolVar(&opts.dry, "dry-run", false, "show the changes without making them")
 	cmd.Flags().BoolVarP(&opts.yes, "yes", "y", false, "do not ask for confirmation")

@@ -12,8 +12,32 @@ type app struct{ *cli.App }
 // Commands returns the package's commands in the order of the help text.
 func Commands(base *cli.App) []*cobra.Command {
 	a := &app{base}
-	return []*cobra.Command{a.inboxCommand(), a.searchCommand(), a.viewCommand(), a.watchCommand(), a.notificationsCommand(), a.drawersCommand(),
-		a.askCommand(), a.handOverCommand(), a.returnCommand(),
-		a.assignCommand(), a.unassignCommand(), a.markCommand(), a.commentCommand(), a.triageCommand(), a.dismissCommand(), a.titleCommand(), a.labelCommand(), a.rotateCommand(), a.splitCommand(), a.historyCommand(),
-		a.fileCommand(), a.filingsCommand(), a.destinationsCommand(), a.textCommand(), a.junkCommand(), a.deleteCommand()}
+	return []*cobra.Command{
+		a.inboxCommand(),
+		a.searchCommand(),
+		a.viewCommand(),
+		a.watchCommand(),
+		a.notificationsCommand(),
+		a.drawersCommand(),
+		a.askCommand(),
+		a.handOverCommand(),
+		a.returnCommand(),
+		a.assignCommand(),
+		a.unassignCommand(),
+		a.markCommand(),
+		a.commentCommand(),
+		a.triageCommand(),
+		a.dismissCommand(),
+		a.titleCommand(),
+		a.labelCommand(),
+		a.rotateCommand(),
+		a.splitCommand(),
+		a.historyCommand(),
+		a.fileCommand(),
+		a.filingsCommand(),
+		a.destinationsCommand(),
+		a.textCommand(),
+		a.junkCommand(),
+		a.deleteCommand(),
+	}
 }

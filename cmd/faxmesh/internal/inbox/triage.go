@@ -119,7 +119,15 @@ labelled, in a table at a terminal. A pipe, a file and --json get them with --ne
 
 func itemRow(item fax.Item) []string {
 	if f := item.Received; f != nil {
-		return []string{f.ID, cli.FormatTime(f.At), markUnread(string(fax.Received), f.Unseen), cmp.Or(string(f.Tray), "open"), cmp.Or(f.Caller, f.Remote), strconv.Itoa(f.Fax.Pages), withLabels(cmp.Or(f.Title, f.Name), f.Labels)}
+		return []string{
+			f.ID,
+			cli.FormatTime(f.At),
+			markUnread(string(fax.Received), f.Unseen),
+			cmp.Or(string(f.Tray), "open"),
+			cmp.Or(f.Caller, f.Remote),
+			strconv.Itoa(f.Fax.Pages),
+			withLabels(cmp.Or(f.Title, f.Name), f.Labels),
+		}
 	}
 	j := item.Job
 	return []string{j.ID, cli.FormatTime(j.Submitted), markUnread(string(j.State.Drawer()), j.Unseen), cmp.Or(string(j.Tray), "open"), j.Number, strconv.Itoa(j.Fax.Pages), withLabels(j.Title, j.Labels)}

@@ -196,7 +196,9 @@ func (a *app) probeCallback(ctx context.Context, c *clientlib.Client, l *clientl
 	case p.Reach == fax.ReachOpen && p.Proved:
 		fmt.Fprintf(a.Err, "watching: node %s calls back at %s to deliver events\n", terminal.Clean(p.Node), terminal.Clean(p.Dialled))
 	default:
-		fmt.Fprintf(a.Err, "watching: node %s cannot connect to the notification port at %s (%s): events arrive over the client's own connection; see faxmesh doctor\n", terminal.Clean(p.Node), terminal.Clean(p.Dialled), terminal.Clean(string(p.Reach)))
+		fmt.Fprintf(a.Err, "watching: node %s cannot connect to the notification port at %s (%s): "+
+			"events arrive over the client's own connection; see faxmesh doctor\n",
+			terminal.Clean(p.Node), terminal.Clean(p.Dialled), terminal.Clean(string(p.Reach)))
 	}
 }
 

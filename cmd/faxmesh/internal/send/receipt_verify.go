@@ -125,7 +125,9 @@ func (a *app) printVerdict(path string, r receiptVerdict, named, text bool) {
 	case named:
 		a.PrintLine("The cluster's CA is the one you specified.")
 	case r.Former:
-		a.PrintLine("The receipt is from the cluster that you know from %s, which has since rotated its CA.\nA server that was removed before the rotation could still sign with the old CA.", terminal.Clean(r.Known))
+		a.PrintLine("The receipt is from the cluster that you know from %s, which has since rotated its CA.\n"+
+			"A server that was removed before the rotation could still sign with the old CA.",
+			terminal.Clean(r.Known))
 	case r.Known != "":
 		a.PrintLine("The receipt is from the cluster that you know from %s.", terminal.Clean(r.Known))
 	default:

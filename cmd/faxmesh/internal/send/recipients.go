@@ -106,7 +106,12 @@ func findRecipient(ctx context.Context, c *clientlib.Client, nameOrID, bookName 
 	case len(near) > 1:
 		return fax.Found{}, book.Ambiguous(nameOrID, near)
 	case len(found) > 0:
-		return fax.Found{}, fmt.Errorf("%w\nsimilar names: %w", fax.Errorf(fax.NotFound, "recipient %q is not a fax number, and no address book entry or group has that name", nameOrID), book.Ambiguous(nameOrID, found))
+		return fax.Found{}, fmt.Errorf(
+			"%w\nsimilar names: %w",
+			fax.Errorf(fax.NotFound, "recipient %q is not a fax number, and no address book entry or group has that name",
+				nameOrID),
+			book.Ambiguous(nameOrID, found),
+		)
 	}
 	return fax.Found{}, fax.Errorf(fax.NotFound, "%q is neither a number nor the name of an entry or a group; see: faxmesh book find", nameOrID)
 }

@@ -83,12 +83,17 @@ func TestBell(t *testing.T) {
 		"distinctive, told with the 2nd": {0, "1 RING; 6 RING2", 7, Incoming{Pattern: "2"}},
 		"cadence": {0, "1 RING; 4 DROF=40; 0.8 DRON=8; 1.2 DROF=4; 0 DRON=8; 0 RING", 7,
 			Incoming{Pattern: "8-4-8", Called: "0311"}},
-		"cadence, not quite":                 {0, "1 DROF=0; 0 DRON=20; 0 RING; 6 DROF=41; 0 DRON=18; 0 RING", 7, Incoming{Pattern: "20", Called: "0310"}},
-		"cadence cut at first":               {1, "1 DROF=0; 0 DRON=11; 0 RING; 6 DROF=40; 0 DRON=20; 0 RING", 7, Incoming{Pattern: "20", Called: "0310"}},
-		"cadence of no number":               {1, "1 DRON=50; 0 RING; 6 DROF=40; 0 DRON=50; 0 RING", 7, Incoming{Pattern: "50"}},
-		"cadence without RING":               {0, "1 DROF=0; 0 DRON=8; 1 DROF=4; 0 DRON=8; 5 DROF=40; 0 DRON=8; 1 DROF=4; 0 DRON=8", 10, Incoming{Pattern: "8-4-8", Called: "0311"}},
-		"cadence without RING, picked up":    {0, "1 DROF=0; 0 DRON=8; 1 DROF=4; 0 DRON=8", -1, Incoming{}},
-		"cadence of five, RING in its midst": {0, "1 RING; 4 DROF = 40; 0 DRON = 3; 0 RING; 0.2 DROF = 2; 1 DRON = 10; 0.2 DROF = 2; 0.3 DRON = 3; 0 RING", 6.7, Incoming{Pattern: "3-2-10-2-3", Called: "0312"}},
+		"cadence, not quite":              {0, "1 DROF=0; 0 DRON=20; 0 RING; 6 DROF=41; 0 DRON=18; 0 RING", 7, Incoming{Pattern: "20", Called: "0310"}},
+		"cadence cut at first":            {1, "1 DROF=0; 0 DRON=11; 0 RING; 6 DROF=40; 0 DRON=20; 0 RING", 7, Incoming{Pattern: "20", Called: "0310"}},
+		"cadence of no number":            {1, "1 DRON=50; 0 RING; 6 DROF=40; 0 DRON=50; 0 RING", 7, Incoming{Pattern: "50"}},
+		"cadence without RING":            {0, "1 DROF=0; 0 DRON=8; 1 DROF=4; 0 DRON=8; 5 DROF=40; 0 DRON=8; 1 DROF=4; 0 DRON=8", 10, Incoming{Pattern: "8-4-8", Called: "0311"}},
+		"cadence without RING, picked up": {0, "1 DROF=0; 0 DRON=8; 1 DROF=4; 0 DRON=8", -1, Incoming{}},
+		"cadence of five, RING in its midst": {
+			0,
+			"1 RING; 4 DROF = 40; 0 DRON = 3; 0 RING; 0.2 DROF = 2; 1 DRON = 10; 0.2 DROF = 2; 0.3 DRON = 3; 0 RING",
+			6.7,
+			Incoming{Pattern: "3-2-10-2-3", Called: "0312"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := &Bell{Rings: c.rings, CallerWait: 4 * time.Second, Numbers: numbers}

@@ -119,7 +119,9 @@ func (c *call) requestSession(ctx context.Context, wants vector) error {
 			return c.hungUp()
 		}
 		c.early = true
-		c.cfg.Log.Warn("modem hung up on receiving session parameters (+FDIS) during a call; these parameters will now be sent only before dialling. Set EARLYFDIS=1 to keep this after a restart", "command", cmd)
+		c.cfg.Log.Warn("modem hung up on receiving session parameters (+FDIS) during a call; "+
+			"these parameters will now be sent only before dialling. Set EARLYFDIS=1 to keep this after a restart",
+			"command", cmd)
 		return &status.Error{Code: status.ModemHungUp, Cause: fmt.Errorf("class2: the modem hung up after command %s with hang-up code %q", cmd, c.hangupCode)}
 	case code == at.OK || !c.haveSession:
 		c.agreed = wants // a later report from the modem overrides this

@@ -92,7 +92,21 @@ const maxSteps = 5000
 
 // engines returns the two ends of the call.
 func (c call) engines() (s, r *t30.Engine) {
-	s = t30.NewSender(t30.SenderConfig{Station: "+1 555 0100", Own: c.sender, MaxRate: c.maxRate, First: c.first, Pages: len(c.pages) - c.more, Grows: c.more > 0, GiveUp: c.giveUp, Linger: c.linger, Poll: c.fetch, Subaddress: c.subaddress, SenderID: c.senderID, NonStandard: []byte{0xB5, 0, 1}, Accept: c.accept})
+	s = t30.NewSender(t30.SenderConfig{
+		Station:     "+1 555 0100",
+		Own:         c.sender,
+		MaxRate:     c.maxRate,
+		First:       c.first,
+		Pages:       len(c.pages) - c.more,
+		Grows:       c.more > 0,
+		GiveUp:      c.giveUp,
+		Linger:      c.linger,
+		Poll:        c.fetch,
+		Subaddress:  c.subaddress,
+		SenderID:    c.senderID,
+		NonStandard: []byte{0xB5, 0, 1},
+		Accept:      c.accept,
+	})
 	cfg := t30.ReceiverConfig{Station: "+1 555 0199", Own: c.receiver, Linger: c.linger}
 	if c.offered != nil {
 		cfg.Offers = []t30.Offer{{Pages: len(c.offered), Password: c.password, Selection: c.selection}}

@@ -137,7 +137,15 @@ func TestTshark(t *testing.T) {
 			defer l.HangUp()
 			l.Say(t.Context(), line.Signal{Frames: [][]byte{hdlc.Append(nil, false, byte(t30.TSI), bytes.Repeat([]byte{' '}, 20)...), hdlc.Append(nil, true, byte(t30.DCS), 0, 0x62, 0x78)}})
 			l.Say(t.Context(), line.Signal{Kind: line.Training, Rate: line.V17x14400})
-			l.Say(t.Context(), line.Signal{Kind: line.Block, Rate: line.V17x14400, Short: true, Frames: [][]byte{hdlc.Append(nil, false, byte(t30.FCD), make([]byte, 257)...), hdlc.Append(nil, false, byte(t30.RCP))}})
+			l.Say(t.Context(), line.Signal{
+				Kind:  line.Block,
+				Rate:  line.V17x14400,
+				Short: true,
+				Frames: [][]byte{
+					hdlc.Append(nil, false, byte(t30.FCD), make([]byte, 257)...),
+					hdlc.Append(nil, false, byte(t30.RCP)),
+				},
+			})
 			l.Say(t.Context(), line.Signal{Frames: [][]byte{hdlc.Append(nil, true, byte(t30.DCN))}})
 		}()
 		for l.Wait() {

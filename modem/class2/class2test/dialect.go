@@ -25,7 +25,10 @@ var class2 = dialect{
 var class20 = dialect{
 	connected: "FCO", remote: "FCI", offers: "FIS", sender: "FTI", agreed: "FCS", rated: "FPS", next: "FET", over: "FHS", poll: "FPO", caller: "FPI", wants: "FTC",
 	able: "+FCC", least: "+FMS", want: "+FIS", id: "+FLI", verdict: "+FPS", abort: "+FKS", ask: "+FSP", offer: "+FLP", base: 16, inBand: true,
-	known: []string{"+FBO", "+FCR", "+FCT", "+FEA", "+FCQ", "+FPP", "+FBU", "+FLP", "+FPI", "+FMS", "+FAA", "+FNR", "+FIE", "+FLO", "+FPR", "+FAP", "+FSA", "+FPA", "+FPW", "+FMI", "+FMM", "+FMR", "+FHS"},
+	known: []string{
+		"+FBO", "+FCR", "+FCT", "+FEA", "+FCQ", "+FPP", "+FBU", "+FLP", "+FPI", "+FMS", "+FAA", "+FNR", "+FIE",
+		"+FLO", "+FPR", "+FAP", "+FSA", "+FPA", "+FPW", "+FMI", "+FMM", "+FMR", "+FHS",
+	},
 }
 
 // ends reports whether DLE followed by b ends a page.

@@ -35,7 +35,9 @@ func TestKeyOnAnIsland(t *testing.T) {
 		if _, err := submit("new-1", false); fax.KindOf(err) != fax.Apart {
 			t.Errorf("a new key: %v", err)
 		}
-		if _, err := admin.Resend(testContext(t), known.ID, fax.Order{Number: "0398", Key: "resend-1"}); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "resending or forwarding this fax needs a quorum") {
+		_, err := admin.Resend(testContext(t), known.ID, fax.Order{Number: "0398", Key: "resend-1"})
+		if fax.KindOf(err) != fax.Unavailable ||
+			!strings.Contains(err.Error(), "resending or forwarding this fax needs a quorum") {
 			t.Errorf("a resend: %v", err)
 		}
 		first := must(submit("new-1", true))(t)

@@ -130,7 +130,18 @@ func TestMailToAddressBook(t *testing.T) {
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		w.addEva(fax.MailAccount{})
 		var changes []fax.EntryChange
-		for i, e := range [][2]string{{"North Pharmacy", "0301"}, {"Twin", "0302"}, {"Twin", "0201"}, {"Dr. Falk", "0301"}, {"St. Anna", "0302"}, {"St Anna", "0301"}, {"Dr. Ek-Berg", "0302"}, {"Dr. Ek Berg", "0201"}, {"Eva Meyer-Lund", "0301"}, {"Martin, Thomas", "0302"}} {
+		for i, e := range [][2]string{
+			{"North Pharmacy", "0301"},
+			{"Twin", "0302"},
+			{"Twin", "0201"},
+			{"Dr. Falk", "0301"},
+			{"St. Anna", "0302"},
+			{"St Anna", "0301"},
+			{"Dr. Ek-Berg", "0302"},
+			{"Dr. Ek Berg", "0201"},
+			{"Eva Meyer-Lund", "0301"},
+			{"Martin, Thomas", "0302"},
+		} {
 			changes = append(changes, fax.EntryChange{Now: &fax.Entry{ID: strings.Repeat(string(rune('a'+i)), 20), Name: e[0], Numbers: []fax.Reachable{{Number: e[1], Kind: fax.FaxNumber}}}})
 		}
 		eva, group := w.login("north", "eva"), "All Wards"

@@ -129,7 +129,15 @@ func TestRuleWaitsForReading(t *testing.T) {
 				admin, ctx := w.login("north", "admin"), testContext(t)
 				awaitReaders(t, admin, 1)
 				if err := errors.Join(admin.AddAccount(ctx, "clerk", password, fax.Individual),
-					admin.PutRoutingRule(ctx, fax.RoutingRule{Name: "lab", Lines: []string{"south/*"}, Codes: []string{c.code}, Texts: []string{"lab  REPORT"}, Wait: 10, Accounts: []string{"clerk"}, Folders: []string{"records"}}),
+					admin.PutRoutingRule(ctx, fax.RoutingRule{
+						Name:     "lab",
+						Lines:    []string{"south/*"},
+						Codes:    []string{c.code},
+						Texts:    []string{"lab  REPORT"},
+						Wait:     10,
+						Accounts: []string{"clerk"},
+						Folders:  []string{"records"},
+					}),
 					admin.PutRoutingRule(ctx, fax.RoutingRule{Name: "rest", Accounts: []string{"clerk"}})); err != nil {
 					t.Fatal(err)
 				}

@@ -310,7 +310,10 @@ func TestChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, err := s.Changes("anna", all, first.Token, 10, 1000)
-	if err != nil || c.All || !c.Profile || len(c.Books) != 1 || c.Books[0].Book != "Office" || !slices.Equal(c.Books[0].Entries, []string{"e1", "e2"}) || !slices.Equal(c.Books[0].Groups, []string{"e1"}) {
+	if err != nil || c.All || !c.Profile ||
+		len(c.Books) != 1 || c.Books[0].Book != "Office" ||
+		!slices.Equal(c.Books[0].Entries, []string{"e1", "e2"}) ||
+		!slices.Equal(c.Books[0].Groups, []string{"e1"}) {
 		t.Errorf("%+v, %v", c, err)
 	}
 	if c := ask(first.Token); !c.All {

@@ -67,5 +67,7 @@ var ToSupervisors = span("tell-supervisors-after",
 // CallOwn lists the cluster's own numbers that are dialled instead of being delivered
 // internally.
 var CallOwn = setting("call-own-numbers",
-	"Faxes to the cluster's own numbers are delivered internally, without a call. Numbers listed here are dialled anyway, such as `+49305550100, 02*`. A trailing * matches any digits; `*` alone disables internal delivery.",
+	"Faxes to the cluster's own numbers are delivered internally, without a call. "+
+		"Numbers listed here are dialled anyway, such as `+49305550100, 02*`. "+
+		"A trailing * matches any digits; `*` alone disables internal delivery.",
 	noNumbers, readNumbers, writeNumbers)

@@ -120,98 +120,242 @@ func personOf(a fax.Account) Person {
 // adminOperations manages accounts, groups, departments, sessions and the activity record.
 // The API cannot set passwords.
 var adminOperations = []operation{
-	{Method: http.MethodGet, Path: "/accounts", ID: "listAccounts", Says: "List the accounts.", Query: paging[:2], Answer: Page[Person]{}, handle: pagedList(func(c *call, after string, limit int) (all []Person, err error) {
-		accounts, err := c.visit.AccountsAfter(c.Context(), after, limit)
-		for _, a := range accounts {
-			all = append(all, personOf(a))
-		}
-		return all, err
-	}, func(p *Person) string { return p.Name })},
-	{Method: http.MethodPost, Path: "/accounts/{name}", ID: "addAccount", Says: "Create an account. It cannot log in until an administrator sets its password.", Body: Given{}, handle: withBody(func(c *call, q Given) error {
-		rights, err := fax.ParseRights(q.Rights)
-		if err != nil {
-			return err
-		}
-		return c.visit.AddAccount(c.Context(), c.PathValue("name"), "", rights)
-	})},
-	{Method: http.MethodPut, Path: "/accounts/{name}/rights", ID: "setRights", Says: "Replace an account's own rights. Rights from groups are not affected.", Body: Given{}, handle: withBody(func(c *call, q Given) error {
-		rights, err := fax.ParseRights(q.Rights)
-		if err != nil {
-			return err
-		}
-		return c.visit.SetRights(c.Context(), c.PathValue("name"), rights)
-	})},
-	{Method: http.MethodPut, Path: "/accounts/{name}/full-name", ID: "setFullName", Says: "Set the full name of an account's person.", Body: PersonName{}, handle: withBody(func(c *call, q PersonName) error {
-		return c.visit.SetFullName(c.Context(), c.PathValue("name"), q.FullName)
-	})},
-	{Method: http.MethodPut, Path: "/accounts/{name}/groups", ID: "setGroups", Says: "Replace the groups of an account.", Body: Membership{}, handle: withBody(func(c *call, q Membership) error {
-		return c.visit.SetGroups(c.Context(), c.PathValue("name"), q.Groups)
-	})},
-	{Method: http.MethodDelete, Path: "/accounts/{name}", ID: "deleteAccount", Says: "Delete an account. Its faxes are kept, and the pending ones are put on hold.", handle: noContent(func(c *call) error {
-		return c.visit.DropAccount(c.Context(), c.PathValue("name"))
-	})},
-	{Method: http.MethodGet, Path: "/groups", ID: "listGroups", Says: "List the groups.", Answer: Page[Access]{}, handle: fullList(func(c *call) (all []Access, err error) {
-		groups, err := c.visit.Groups(c.Context())
-		for _, g := range groups {
-			all = append(all, Access{g.Name, g.Rights.String(), g.Standing, g.MappedFrom()})
-		}
-		return all, err
-	})},
-	{Method: http.MethodPut, Path: "/groups/{name}", ID: "putGroup", Says: "Create a group or replace its rights.", Body: Given{}, handle: withBody(func(c *call, q Given) error {
-		rights, err := fax.ParseRights(q.Rights)
-		if err != nil {
-			return err
-		}
-		groups, err := c.visit.Groups(c.Context())
-		if err != nil {
-			return err
-		}
-		isNew := !slices.ContainsFunc(groups, func(g fax.Group) bool { return fax.Fold(g.Name) == fax.Fold(c.PathValue("name")) })
-		return c.visit.PutGroup(c.Context(), fax.Group{Name: c.PathValue("name"), Rights: rights}, isNew)
-	})},
-	{Method: http.MethodDelete, Path: "/groups/{name}", ID: "deleteGroup", Says: "Delete a group and remove it from all accounts.", handle: noContent(func(c *call) error {
-		return c.visit.DropGroup(c.Context(), c.PathValue("name"))
-	})},
-	{Method: http.MethodGet, Path: "/departments", ID: "listDepartments", Says: "List the departments that the account belongs to. Administrators see all departments.", Answer: Page[fax.Department]{}, handle: fullList(func(c *call) ([]fax.Department, error) {
-		return c.visit.Departments(c.Context())
-	})},
-	{Method: http.MethodPut, Path: "/departments/{name}", ID: "putDepartment", Says: "Create or replace a department.", Body: Ward{}, handle: withBody(func(c *call, w Ward) error {
-		return c.visit.ReplaceDepartment(c.Context(), c.PathValue("name"), fax.DepartmentEdit{Supervisors: w.Supervisors, Members: w.Members, Numbers: w.Numbers, Lines: w.Lines,
-			Printer: &w.Printer, CallerID: w.CallerID, StationID: w.StationID, DirectoryGroup: w.DirectoryGroup, SupervisorGroup: w.SupervisorGroup})
-	})},
-	{Method: http.MethodDelete, Path: "/departments/{name}", ID: "deleteDepartment", Says: "Delete a department. Its faxes are kept.", handle: noContent(func(c *call) error {
-		return c.visit.DropDepartment(c.Context(), c.PathValue("name"))
-	})},
-	{Method: http.MethodPost, Path: "/configuration/preview", ID: "previewConfiguration", Says: "Validate a configuration file in YAML or JSON, and list its differences from the cluster. Nothing is changed.",
-		Query: []parameter{{"prune", "set to 1 to list the entries that the file's sections lack as removals"}},
-		Body:  binaryBody{"application/octet-stream"}, Answer: Page[fax.ConfigurationChange]{}, handle: fullList(func(c *call) ([]fax.ConfigurationChange, error) {
+	{
+		Method: http.MethodGet,
+		Path:   "/accounts",
+		ID:     "listAccounts",
+		Says:   "List the accounts.",
+		Query:  paging[:2],
+		Answer: Page[Person]{},
+		handle: pagedList(func(c *call, after string, limit int) (all []Person, err error) {
+			accounts, err := c.visit.AccountsAfter(c.Context(), after, limit)
+			for _, a := range accounts {
+				all = append(all, personOf(a))
+			}
+			return all, err
+		}, func(p *Person) string { return p.Name }),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/accounts/{name}",
+		ID:     "addAccount",
+		Says:   "Create an account. It cannot log in until an administrator sets its password.",
+		Body:   Given{},
+		handle: withBody(func(c *call, q Given) error {
+			rights, err := fax.ParseRights(q.Rights)
+			if err != nil {
+				return err
+			}
+			return c.visit.AddAccount(c.Context(), c.PathValue("name"), "", rights)
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/accounts/{name}/rights",
+		ID:     "setRights",
+		Says:   "Replace an account's own rights. Rights from groups are not affected.",
+		Body:   Given{},
+		handle: withBody(func(c *call, q Given) error {
+			rights, err := fax.ParseRights(q.Rights)
+			if err != nil {
+				return err
+			}
+			return c.visit.SetRights(c.Context(), c.PathValue("name"), rights)
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/accounts/{name}/full-name",
+		ID:     "setFullName",
+		Says:   "Set the full name of an account's person.",
+		Body:   PersonName{},
+		handle: withBody(func(c *call, q PersonName) error {
+			return c.visit.SetFullName(c.Context(), c.PathValue("name"), q.FullName)
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/accounts/{name}/groups",
+		ID:     "setGroups",
+		Says:   "Replace the groups of an account.",
+		Body:   Membership{},
+		handle: withBody(func(c *call, q Membership) error {
+			return c.visit.SetGroups(c.Context(), c.PathValue("name"), q.Groups)
+		}),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/accounts/{name}",
+		ID:     "deleteAccount",
+		Says:   "Delete an account. Its faxes are kept, and the pending ones are put on hold.",
+		handle: noContent(func(c *call) error {
+			return c.visit.DropAccount(c.Context(), c.PathValue("name"))
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/groups",
+		ID:     "listGroups",
+		Says:   "List the groups.",
+		Answer: Page[Access]{},
+		handle: fullList(func(c *call) (all []Access, err error) {
+			groups, err := c.visit.Groups(c.Context())
+			for _, g := range groups {
+				all = append(all, Access{g.Name, g.Rights.String(), g.Standing, g.MappedFrom()})
+			}
+			return all, err
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/groups/{name}",
+		ID:     "putGroup",
+		Says:   "Create a group or replace its rights.",
+		Body:   Given{},
+		handle: withBody(func(c *call, q Given) error {
+			rights, err := fax.ParseRights(q.Rights)
+			if err != nil {
+				return err
+			}
+			groups, err := c.visit.Groups(c.Context())
+			if err != nil {
+				return err
+			}
+			isNew := !slices.ContainsFunc(groups, func(g fax.Group) bool {
+				return fax.Fold(g.Name) == fax.Fold(c.PathValue("name"))
+			})
+			return c.visit.PutGroup(c.Context(), fax.Group{Name: c.PathValue("name"), Rights: rights}, isNew)
+		}),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/groups/{name}",
+		ID:     "deleteGroup",
+		Says:   "Delete a group and remove it from all accounts.",
+		handle: noContent(func(c *call) error {
+			return c.visit.DropGroup(c.Context(), c.PathValue("name"))
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/departments",
+		ID:     "listDepartments",
+		Says:   "List the departments that the account belongs to. Administrators see all departments.",
+		Answer: Page[fax.Department]{},
+		handle: fullList(func(c *call) ([]fax.Department, error) {
+			return c.visit.Departments(c.Context())
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/departments/{name}",
+		ID:     "putDepartment",
+		Says:   "Create or replace a department.",
+		Body:   Ward{},
+		handle: withBody(func(c *call, w Ward) error {
+			return c.visit.ReplaceDepartment(c.Context(), c.PathValue("name"), fax.DepartmentEdit{
+				Supervisors:     w.Supervisors,
+				Members:         w.Members,
+				Numbers:         w.Numbers,
+				Lines:           w.Lines,
+				Printer:         &w.Printer,
+				CallerID:        w.CallerID,
+				StationID:       w.StationID,
+				DirectoryGroup:  w.DirectoryGroup,
+				SupervisorGroup: w.SupervisorGroup,
+			})
+		}),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/departments/{name}",
+		ID:     "deleteDepartment",
+		Says:   "Delete a department. Its faxes are kept.",
+		handle: noContent(func(c *call) error {
+			return c.visit.DropDepartment(c.Context(), c.PathValue("name"))
+		}),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/configuration/preview",
+		ID:     "previewConfiguration",
+		Says: "Validate a configuration file in YAML or JSON, " +
+			"and list its differences from the cluster. Nothing is changed.",
+		Query:  []parameter{{"prune", "set to 1 to list the entries that the file's sections lack as removals"}},
+		Body:   binaryBody{"application/octet-stream"},
+		Answer: Page[fax.ConfigurationChange]{},
+		handle: fullList(func(c *call) ([]fax.ConfigurationChange, error) {
 			file, err := io.ReadAll(io.LimitReader(bodyReader{c.Body}, configfile.MaxSize+1))
 			if err != nil {
 				return nil, err
 			}
 			return c.visit.PreviewConfiguration(c.Context(), file, c.flag("prune"))
-		})},
-	{Method: http.MethodGet, Path: "/sessions", ID: "listSessions", Says: "List the active sessions.", Answer: Page[fax.Online]{}, handle: fullList(func(c *call) ([]fax.Online, error) {
-		return c.visit.Sessions(c.Context())
-	})},
-	{Method: http.MethodDelete, Path: "/sessions/{id}", ID: "endSession", Says: "End a session, or all sessions of an account.", Query: []parameter{{"reason", "message shown to the user"}}, handle: noContent(func(c *call) error {
-		_, err := c.visit.EndSessions(c.Context(), c.PathValue("id"), c.query("reason"))
-		return err
-	})},
-	{Method: http.MethodPost, Path: "/messages", ID: "tell", Says: "Send a message to some or all accounts.", Body: Word{}, Answer: Told{}, handle: jsonResult(func(c *call) (Told, error) {
-		var q Word
-		if err := c.read(&q); err != nil {
-			return Told{}, err
-		}
-		n, err := c.visit.Tell(c.Context(), q.To, q.All, q.Text)
-		return Told{n}, err
-	})},
-	{Method: http.MethodGet, Path: "/activity/export", ID: "exportActivity", Says: "Export the activity record as a file that can be verified offline.",
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/sessions",
+		ID:     "listSessions",
+		Says:   "List the active sessions.",
+		Answer: Page[fax.Online]{},
+		handle: fullList(func(c *call) ([]fax.Online, error) {
+			return c.visit.Sessions(c.Context())
+		}),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/sessions/{id}",
+		ID:     "endSession",
+		Says:   "End a session, or all sessions of an account.",
+		Query:  []parameter{{"reason", "message shown to the user"}},
+		handle: noContent(func(c *call) error {
+			_, err := c.visit.EndSessions(c.Context(), c.PathValue("id"), c.query("reason"))
+			return err
+		}),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/messages",
+		ID:     "tell",
+		Says:   "Send a message to some or all accounts.",
+		Body:   Word{},
+		Answer: Told{},
+		handle: jsonResult(func(c *call) (Told, error) {
+			var q Word
+			if err := c.read(&q); err != nil {
+				return Told{}, err
+			}
+			n, err := c.visit.Tell(c.Context(), q.To, q.All, q.Text)
+			return Told{n}, err
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/activity/export",
+		ID:     "exportActivity",
+		Says:   "Export the activity record as a file that can be verified offline.",
 		Query:  []parameter{{"after", "start after the entry with this \"seq\""}, {"before", "end before the entry with this \"seq\""}},
-		Answer: binaryBody{"application/jsonl"}, handle: (*call).exportActivity},
-	{Method: http.MethodGet, Path: "/activity", ID: "listActivity", Says: "Search the activity record, oldest first.",
-		Query:  []parameter{{"after", "cursor: \"next\" of the previous response, or \"seq\" of the last entry read"}, {"chain", "\"chain\" of that entry; the status is 410 if a restore has undone it"}, paging[1], {"who", "account that performed the action or was affected by it"}, {"what", "kind of entry, such as submit or login"}, {"object", "fax ID or a prefix of it"}, {"from", "start time, in milliseconds since 1970 UTC"}, {"until", "end time (exclusive), in milliseconds since 1970 UTC"}},
-		Answer: Page[fax.Activity]{}, handle: jsonResult((*call).activity)},
+		Answer: binaryBody{"application/jsonl"},
+		handle: (*call).exportActivity,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/activity",
+		ID:     "listActivity",
+		Says:   "Search the activity record, oldest first.",
+		Query: []parameter{
+			{"after", "cursor: \"next\" of the previous response, or \"seq\" of the last entry read"},
+			{"chain", "\"chain\" of that entry; the status is 410 if a restore has undone it"},
+			paging[1],
+			{"who", "account that performed the action or was affected by it"},
+			{"what", "kind of entry, such as submit or login"},
+			{"object", "fax ID or a prefix of it"},
+			{"from", "start time, in milliseconds since 1970 UTC"},
+			{"until", "end time (exclusive), in milliseconds since 1970 UTC"},
+		},
+		Answer: Page[fax.Activity]{},
+		handle: jsonResult((*call).activity),
+	},
 }
 
 func (c *call) activity() (p Page[fax.Activity], err error) {

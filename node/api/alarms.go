@@ -14,10 +14,23 @@ type Alarms interface {
 }
 
 var alarmOperations = []operation{
-	{Method: http.MethodGet, Path: "/alarms", ID: "listAlarms", Says: "List the alarms, the most recently raised first. An active alarm has no \"ended\".", Answer: Page[fax.Alarm]{}, handle: fullList(func(c *call) ([]fax.Alarm, error) {
-		return c.visit.Alarms(c.Context())
-	})},
-	{Method: http.MethodPost, Path: "/alarms/{id}/acknowledge", ID: "acknowledgeAlarm", Says: "Record that an alarm has been seen. It stays active until its fault ends.", handle: noContent(func(c *call) error {
-		return c.visit.AcknowledgeAlarm(c.Context(), c.PathValue("id"))
-	})},
+	{
+		Method: http.MethodGet,
+		Path:   "/alarms",
+		ID:     "listAlarms",
+		Says:   "List the alarms, the most recently raised first. An active alarm has no \"ended\".",
+		Answer: Page[fax.Alarm]{},
+		handle: fullList(func(c *call) ([]fax.Alarm, error) {
+			return c.visit.Alarms(c.Context())
+		}),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/alarms/{id}/acknowledge",
+		ID:     "acknowledgeAlarm",
+		Says:   "Record that an alarm has been seen. It stays active until its fault ends.",
+		handle: noContent(func(c *call) error {
+			return c.visit.AcknowledgeAlarm(c.Context(), c.PathValue("id"))
+		}),
+	},
 }

@@ -364,9 +364,28 @@ type Problem struct {
 }
 
 var httpStatus = map[fax.Kind]int{
-	fax.Invalid: 422, fax.NotFound: 404, fax.NotAllowed: 403, fax.BadLogin: 401, fax.Exists: 409, fax.Busy: 429, fax.Unavailable: 503,
-	fax.TooLarge: 413, fax.Unsupported: 415, fax.Conflict: 409, fax.Duplicate: 409, fax.Full: 507, fax.Expired: 401, fax.CodeRequired: 401, fax.SetupRequired: 401, fax.SignOnPending: 401, fax.Apart: 503, fax.Locked: 422,
-	fax.Gone: 410, fax.Incomplete: 422, fax.Unredacted: 422, fax.Outdated: 409,
+	fax.Invalid:       422,
+	fax.NotFound:      404,
+	fax.NotAllowed:    403,
+	fax.BadLogin:      401,
+	fax.Exists:        409,
+	fax.Busy:          429,
+	fax.Unavailable:   503,
+	fax.TooLarge:      413,
+	fax.Unsupported:   415,
+	fax.Conflict:      409,
+	fax.Duplicate:     409,
+	fax.Full:          507,
+	fax.Expired:       401,
+	fax.CodeRequired:  401,
+	fax.SetupRequired: 401,
+	fax.SignOnPending: 401,
+	fax.Apart:         503,
+	fax.Locked:        422,
+	fax.Gone:          410,
+	fax.Incomplete:    422,
+	fax.Unredacted:    422,
+	fax.Outdated:      409,
 }
 
 func (c *call) problem(err error) {

@@ -37,18 +37,35 @@ type ImportChange struct {
 }
 
 var bookFileOperations = []operation{
-	{Method: http.MethodGet, Path: "/entries/export", ID: "exportBook", Says: "Download an address book as vCard 4.0 or CSV. Only vCard includes groups.",
-		Query: []parameter{bookParam, {"format", "vcard (the default) or csv"}}, Answer: binaryBody{"text/vcard"},
-		handle: (*call).exportBook},
-	{Method: http.MethodPost, Path: "/entries/import", ID: "importBook", Says: "Add and update the entries of an address book from a vCard, CSV, Excel or LDIF file of up to 2 MiB. Repeating the request is harmless.",
+	{
+		Method: http.MethodGet,
+		Path:   "/entries/export",
+		ID:     "exportBook",
+		Says:   "Download an address book as vCard 4.0 or CSV. Only vCard includes groups.",
+		Query:  []parameter{bookParam, {"format", "vcard (the default) or csv"}},
+		Answer: binaryBody{"text/vcard"},
+		handle: (*call).exportBook,
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/entries/import",
+		ID:     "importBook",
+		Says: "Add and update the entries of an address book from a vCard, CSV, Excel or LDIF file of up to 2 MiB. " +
+			"Repeating the request is harmless.",
 		Query: []parameter{bookParam, {"dry_run", "set to 1 to report the changes without making them"},
 			{"complete", "set to 1 if the file lists the whole book, to remove the fax numbers of all other entries"},
 			{"columns", `a JSON object that maps column names of a CSV or Excel file to fields, such as {"Nr 2":"fax","Internal":"ignore"}`},
 			{"format", "the file's format; by default it is detected from the content"},
 			{"charset", "the character encoding of a text file; by default it is detected"},
-			{"same_name", "what to do if only the name matches an existing entry: replace its numbers, add a second entry, or (auto, the default) replace them if they are in the same area and no other detail differs"}},
-		Body: binaryBody{"application/octet-stream"}, Answer: BookImport{},
-		handle: jsonResult((*call).importBook)},
+			{
+				"same_name",
+				"what to do if only the name matches an existing entry: replace its numbers, add a second entry, " +
+					"or (auto, the default) replace them if they are in the same area and no other detail differs",
+			}},
+		Body:   binaryBody{"application/octet-stream"},
+		Answer: BookImport{},
+		handle: jsonResult((*call).importBook),
+	},
 }
 
 func (c *call) exportBook() error {

@@ -36,21 +36,49 @@ type DraftDocument struct {
 }
 
 var draftOperations = []operation{
-	{Method: http.MethodGet, Path: "/drafts", ID: "listDrafts", Says: "List the account's drafts, the most recently changed first.", Answer: Page[Draft]{}, handle: fullList(func(c *call) ([]Draft, error) {
-		return draftsOf(c.visit.Drafts(c.Context()))
-	})},
-	{Method: http.MethodGet, Path: "/drafts/{id}", ID: "getDraft", Says: "Get a draft.", Answer: Draft{}, handle: jsonResult(func(c *call) (Draft, error) {
-		d, err := c.visit.Draft(c.Context(), c.PathValue("id"))
-		return draftOf(d), err
-	})},
-	{Method: http.MethodPut, Path: "/drafts/{id}", ID: "putDraft", Says: "Create or replace a draft. The client chooses the ID, from lowercase letters, digits and \"-\"; it becomes the fax's ID when the draft is sent.", Body: Draft{}, handle: withBody(func(c *call, q Draft) error { return c.putDraft(q) })},
-	{Method: http.MethodDelete, Path: "/drafts/{id}", ID: "deleteDraft", Says: "Discard a draft.", handle: noContent(func(c *call) error {
-		// Unlike DiscardDraft, Draft waits for a draft that was just saved at another node.
-		if _, err := c.visit.Draft(c.Context(), c.PathValue("id")); err != nil {
-			return err
-		}
-		return c.visit.DiscardDraft(c.Context(), c.PathValue("id"))
-	})},
+	{
+		Method: http.MethodGet,
+		Path:   "/drafts",
+		ID:     "listDrafts",
+		Says:   "List the account's drafts, the most recently changed first.",
+		Answer: Page[Draft]{},
+		handle: fullList(func(c *call) ([]Draft, error) {
+			return draftsOf(c.visit.Drafts(c.Context()))
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/drafts/{id}",
+		ID:     "getDraft",
+		Says:   "Get a draft.",
+		Answer: Draft{},
+		handle: jsonResult(func(c *call) (Draft, error) {
+			d, err := c.visit.Draft(c.Context(), c.PathValue("id"))
+			return draftOf(d), err
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/drafts/{id}",
+		ID:     "putDraft",
+		Says: "Create or replace a draft. The client chooses the ID, from lowercase letters, digits and \"-\"; " +
+			"it becomes the fax's ID when the draft is sent.",
+		Body:   Draft{},
+		handle: withBody(func(c *call, q Draft) error { return c.putDraft(q) }),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/drafts/{id}",
+		ID:     "deleteDraft",
+		Says:   "Discard a draft.",
+		handle: noContent(func(c *call) error {
+			// Unlike DiscardDraft, Draft waits for a draft that was just saved at another node.
+			if _, err := c.visit.Draft(c.Context(), c.PathValue("id")); err != nil {
+				return err
+			}
+			return c.visit.DiscardDraft(c.Context(), c.PathValue("id"))
+		}),
+	},
 }
 
 // draftsOf converts the result of a method that lists drafts.

@@ -13,7 +13,17 @@ type Drainer interface {
 }
 
 var drainOperations = []operation{
-	{Method: http.MethodPost, Path: "/drain", ID: "drainLines", Says: "Take lines of a node out of service, or with \"resume\" return them to it. Without \"lines\", all its lines. Calls in progress may continue for \"seconds\", by default the node's DRAINLIMIT; /nodes shows when they have ended.", Body: fax.Drain{}, handle: withBody(func(c *call, d fax.Drain) error {
-		return c.visit.Drain(c.Context(), d)
-	})},
+	{
+		Method: http.MethodPost,
+		Path:   "/drain",
+		ID:     "drainLines",
+		Says: "Take lines of a node out of service, or with \"resume\" return them to it. " +
+			"Without \"lines\", all its lines. " +
+			"Calls in progress may continue for \"seconds\", by default the node's DRAINLIMIT; " +
+			"/nodes shows when they have ended.",
+		Body: fax.Drain{},
+		handle: withBody(func(c *call, d fax.Drain) error {
+			return c.visit.Drain(c.Context(), d)
+		}),
+	},
 }

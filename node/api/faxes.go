@@ -93,7 +93,16 @@ func (c *call) listJobs(awaiting bool) error {
 	if err != nil {
 		return err
 	}
-	chosen := fax.JobFilter{Drawer: fax.Drawer(c.query("drawer")), Order: c.query("order"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit, Awaiting: awaiting}
+	chosen := fax.JobFilter{
+		Drawer:     fax.Drawer(c.query("drawer")),
+		Order:      c.query("order"),
+		Department: f.Department,
+		All:        c.flag("all"),
+		After:      f.After,
+		Since:      f.Since,
+		Limit:      f.Limit,
+		Awaiting:   awaiting,
+	}
 	incomplete, unread := c.searchGaps()
 	list, err := c.visit.FindJobs(c.Context(), chosen, c.query("search"))
 	if err != nil {

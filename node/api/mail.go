@@ -35,19 +35,46 @@ type MailChange struct {
 }
 
 var mailOperations = []operation{
-	{Method: http.MethodGet, Path: "/mail/accounts", ID: "listMailAccounts", Says: "List the mail settings of the accounts that have a mail address.", Answer: Page[fax.MailAccount]{}, handle: fullList(func(c *call) ([]fax.MailAccount, error) {
-		return c.visit.MailAccounts(c.Context())
-	})},
-	{Method: http.MethodPut, Path: "/mail/accounts/{name}", ID: "putMailAccount", Says: "Replace the mail settings of an account. Omitted fields, such as link, are cleared; PATCH keeps them.", Body: MailSettings{}, handle: withBody(func(c *call, q MailSettings) error {
-		if err := fax.CheckMailAddress(q.Address); err != nil {
-			return err
-		}
-		return c.putMailAccount(q)
-	})},
-	{Method: http.MethodPatch, Path: "/mail/accounts/{name}", ID: "changeMailAccount", Says: "Change the mail settings of an account. Omitted fields keep their values.", Body: MailChange{}, handle: withBody((*call).changeMailAccount)},
-	{Method: http.MethodDelete, Path: "/mail/accounts/{name}", ID: "deleteMailAccount", Says: "Remove the mail address of an account.", handle: noContent(func(c *call) error {
-		return c.putMailAccount(MailSettings{})
-	})},
+	{
+		Method: http.MethodGet,
+		Path:   "/mail/accounts",
+		ID:     "listMailAccounts",
+		Says:   "List the mail settings of the accounts that have a mail address.",
+		Answer: Page[fax.MailAccount]{},
+		handle: fullList(func(c *call) ([]fax.MailAccount, error) {
+			return c.visit.MailAccounts(c.Context())
+		}),
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/mail/accounts/{name}",
+		ID:     "putMailAccount",
+		Says:   "Replace the mail settings of an account. Omitted fields, such as link, are cleared; PATCH keeps them.",
+		Body:   MailSettings{},
+		handle: withBody(func(c *call, q MailSettings) error {
+			if err := fax.CheckMailAddress(q.Address); err != nil {
+				return err
+			}
+			return c.putMailAccount(q)
+		}),
+	},
+	{
+		Method: http.MethodPatch,
+		Path:   "/mail/accounts/{name}",
+		ID:     "changeMailAccount",
+		Says:   "Change the mail settings of an account. Omitted fields keep their values.",
+		Body:   MailChange{},
+		handle: withBody((*call).changeMailAccount),
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/mail/accounts/{name}",
+		ID:     "deleteMailAccount",
+		Says:   "Remove the mail address of an account.",
+		handle: noContent(func(c *call) error {
+			return c.putMailAccount(MailSettings{})
+		}),
+	},
 }
 
 func (c *call) putMailAccount(q MailSettings) error {

@@ -65,7 +65,9 @@ func (o operation) describe(s schemas) object {
 	}
 	if _, file := o.Body.(binaryBody); o.Creates && !file { // the server assigns upload IDs
 		parameters = append(parameters, object{"name": "Idempotency-Key", "in": "header", "schema": object{"type": "string"},
-			"description": "Any text of up to 255 characters, scoped to the account. Repeating a request with the same key creates no duplicate; reusing the key of a fax for a different request returns status 409."})
+			"description": "Any text of up to 255 characters, scoped to the account. " +
+				"Repeating a request with the same key creates no duplicate; " +
+				"reusing the key of a fax for a different request returns status 409."})
 	}
 	if o.Answer != nil {
 		answer["content"] = s.content(o.Answer)

@@ -138,46 +138,285 @@ type Again struct {
 
 var (
 	drawerParam = parameter{"drawer", "pending, sent or failed; default: all three"}
-	paging      = []parameter{{"after", "cursor: \"next\" of the previous response"}, {"limit", "maximum number of items, up to 500"}, {"department", "list this department's faxes instead of the account's own"}, {"all", "set to 1 to list the faxes of all accounts"},
-		{"search", "words to find in names, numbers, titles, labels, comments and dates, and on the pages; all must match. A fax with a word on its pages has a snippet. Requires the scope view"}, {"from", "start time, in milliseconds since 1970 UTC"}, {"until", "end time (exclusive), in milliseconds since 1970 UTC"}}
+	paging      = []parameter{
+		{"after", "cursor: \"next\" of the previous response"},
+		{"limit", "maximum number of items, up to 500"},
+		{"department", "list this department's faxes instead of the account's own"},
+		{"all", "set to 1 to list the faxes of all accounts"},
+		{
+			"search",
+			"words to find in names, numbers, titles, labels, comments and dates, and on the pages; all must match. " +
+				"A fax with a word on its pages has a snippet. Requires the scope view",
+		},
+		{"from", "start time, in milliseconds since 1970 UTC"},
+		{"until", "end time (exclusive), in milliseconds since 1970 UTC"},
+	}
 )
 
 // Operations lists all endpoints of the API.
-var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations,
-	taskOperations, deputyOperations, handoverOperations, disclosureOperations, filingOperations,
-	pageOperations, draftOperations, bookFileOperations, ruleOperations, nodeSettingOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
+var Operations = slices.Concat(
+	faxOperations,
+	answerOperations,
+	coverOperations,
+	previewOperations,
+	markOperations,
+	drawerOperations,
+	triageOperations,
+	taskOperations,
+	deputyOperations,
+	handoverOperations,
+	disclosureOperations,
+	filingOperations,
+	pageOperations,
+	draftOperations,
+	bookFileOperations,
+	ruleOperations,
+	nodeSettingOperations,
+	routingOperations,
+	readingOperations,
+	retentionOperations,
+	offboardingOperations,
+	webhookOperations,
+	deliveryOperations,
+	alarmOperations,
+	callOperations,
+	conflictOperations,
+	mailOperations,
+	drainOperations,
+	adminOperations,
+	managementOperations,
+	reportOperations,
+)
 
 // faxOperations sends, fetches and monitors faxes.
 var faxOperations = []operation{
-	{Method: http.MethodGet, Path: "/faxes/received", ID: "listReceived", Says: "List received faxes, newest first.", Query: append([]parameter{{"unassigned", "set to 1 to list only faxes not assigned to an account or department"}}, paging...), Answer: Page[fax.ReceivedFax]{}, handle: (*call).received},
-	{Method: http.MethodGet, Path: "/faxes/sent", ID: "listSent", Says: "List outgoing faxes, newest first.", Query: append([]parameter{drawerParam, {"order", "list all faxes of this order (a fax to several numbers); other parameters are ignored"}}, paging...), Answer: Page[fax.Job]{}, handle: (*call).jobs},
-	{Method: http.MethodPost, Path: "/uploads", ID: "upload", Says: "Upload a document: PDF, image, text or office document.", Body: binaryBody{"application/octet-stream"}, Answer: Uploaded{}, Creates: true, handle: (*call).upload},
-	{Method: http.MethodGet, Path: "/uploads/{sha256}", ID: "uploadState", Says: "Get the progress of an upload, in order to resume it.", Query: []parameter{{"size", "total size in bytes"}}, Answer: Uploaded{}, handle: (*call).uploadState},
-	{Method: http.MethodPut, Path: "/uploads/{sha256}", ID: "uploadRest", Says: "Resume an upload at the offset returned by uploadState.", Query: []parameter{{"size", "total size in bytes"}, {"offset", "position in the document of the first byte of the body"}}, Body: binaryBody{"application/octet-stream"}, Answer: Uploaded{}, handle: (*call).uploadRest},
-	{Method: http.MethodDelete, Path: "/uploads/{sha256}", ID: "discardUpload", Says: "Remove an upload that will not be sent. The path names the upload's ID or, for a resumable upload, its SHA-256.", handle: noContent(func(c *call) error { return c.visit.DiscardUpload(c.Context(), c.PathValue("sha256")) })},
-	{Method: http.MethodPost, Path: "/faxes", ID: "send", Says: "Send documents, uploaded earlier or included as multipart/form-data, to one or more numbers. Returns the new fax or, for several numbers, an order (a group with one fax per number).", Body: Sending{}, Answer: fax.Job{}, Creates: true, handle: (*call).send},
-	{Method: http.MethodGet, Path: "/faxes/{id}", ID: "getSent", Says: "Get an outgoing fax.", Answer: fax.Job{}, handle: (*call).job},
-	{Method: http.MethodGet, Path: "/faxes/{id}/received", ID: "getReceived", Says: "Get a received fax.", Answer: fax.ReceivedFax{}, handle: (*call).receivedFax},
-	{Method: http.MethodGet, Path: "/faxes/{id}/pages", ID: "pages", Says: "Get the pages as TIFF-F or PDF. If a received fax is incomplete or damaged, the Fax-Warning header describes the problem, and a PDF shows the same warning above every page.", Query: []parameter{pagesFormat, {"pages", "only these pages, in this order, such as 1-3,7,12-; default: all"}}, Answer: pagesBody, handle: (*call).pages},
-	{Method: http.MethodGet, Path: "/faxes/{id}/receipt", ID: "receipt", Says: "Get the signed receipt of a finished fax.", Query: []parameter{{"format", "pdf or text"}}, Answer: binaryBody{"application/pdf"}, handle: (*call).receipt},
-	{Method: http.MethodGet, Path: "/faxes/{id}/dialogue", ID: "dialogue", Says: "Get the call log of a fax's last call.", Answer: Said{}, handle: jsonResult(func(c *call) (Said, error) {
-		node, text, err := c.visit.Dialogue(c.Context(), c.PathValue("id"))
-		return Said{node, text}, err
-	})},
-	{Method: http.MethodPost, Path: "/faxes/{id}/cancel", ID: "cancel", Says: "Cancel a fax. If the response lists nodes in asked, they are cut off and may still send the fax; its state stays cancelled even then.", Answer: fax.Job{}, handle: setState(fax.Cancelled)},
-	{Method: http.MethodPost, Path: "/faxes/{id}/hold", ID: "hold", Says: "Put a pending fax on hold.", Answer: fax.Job{}, handle: setState(fax.Held)},
-	{Method: http.MethodPost, Path: "/faxes/{id}/resume", ID: "resume", Says: "Release a held fax.", Answer: fax.Job{}, handle: setState(fax.Queued)},
-	{Method: http.MethodPost, Path: "/faxes/{id}/send-anyway", ID: "sendAnyway", Says: "Release a fax that waits for an unreachable node, which may have sent it already.", Answer: fax.Job{}, handle: jsonResult(func(c *call) (fax.Job, error) { return c.visit.SendAnyway(c.Context(), c.PathValue("id")) })},
-	{Method: http.MethodPost, Path: "/faxes/{id}/resend", ID: "resend", Says: "Send the pages of a fax again, or forward a received one.", Body: Again{}, Answer: fax.Job{}, Creates: true, handle: (*call).resend},
-	{Method: http.MethodGet, Path: "/faxes/{id}/comments", ID: "listComments", Says: "List the comments on a fax.", Answer: Page[fax.Comment]{}, handle: fullList(func(c *call) ([]fax.Comment, error) {
-		return c.visit.Comments(c.Context(), c.PathValue("id"))
-	})},
-	{Method: http.MethodPost, Path: "/faxes/{id}/comments", ID: "comment", Says: "Add a comment to a fax.", Body: Saying{}, Creates: true, handle: (*call).comment},
-	{Method: http.MethodGet, Path: "/events", ID: "listEvents", Says: "List the account's events, oldest first. Pass the response's \"next\" as \"after\" in the following request. The status is 410 if events after the cursor are no longer stored.", Query: []parameter{{"after", "cursor: \"next\" of the previous response; omit it to start at the oldest stored event"}, {"limit", "maximum number of events"}}, Answer: EventPage{}, handle: (*call).events},
-	{Method: http.MethodGet, Path: "/events/stream", ID: "streamEvents", Says: "Receive the account's events as server-sent events. To continue after a disconnect, at any node, send the last ID in the header Last-Event-ID.", Query: []parameter{{"after", "cursor: the ID of the last event received; omit it to start at the oldest stored event"}}, Answer: binaryBody{"text/event-stream"}, handle: (*call).streamEvents},
-	{Method: http.MethodGet, Path: "/attention", ID: "listAttention", Says: "List the nodes, lines and faxes that need attention, as far as the account may see them. The API token needs the scopes \"status\" and \"inbox\".", Answer: Page[Matter]{}, handle: fullList(func(c *call) ([]Matter, error) {
-		s, err := Survey(c.Context(), c.visit, time.Now())
-		return s.Matters, err
-	})},
-	{Method: http.MethodGet, Path: "/nodes", ID: "listNodes", Says: "List the nodes and their lines.", Answer: Page[fax.NodeStatus]{}, handle: fullList(func(c *call) ([]fax.NodeStatus, error) { return c.visit.Cluster(c.Context()) })},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/received",
+		ID:     "listReceived",
+		Says:   "List received faxes, newest first.",
+		Query: append([]parameter{
+			{"unassigned", "set to 1 to list only faxes not assigned to an account or department"},
+		}, paging...),
+		Answer: Page[fax.ReceivedFax]{},
+		handle: (*call).received,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/sent",
+		ID:     "listSent",
+		Says:   "List outgoing faxes, newest first.",
+		Query: append([]parameter{
+			drawerParam,
+			{"order", "list all faxes of this order (a fax to several numbers); other parameters are ignored"},
+		}, paging...),
+		Answer: Page[fax.Job]{},
+		handle: (*call).jobs,
+	},
+	{
+		Method:  http.MethodPost,
+		Path:    "/uploads",
+		ID:      "upload",
+		Says:    "Upload a document: PDF, image, text or office document.",
+		Body:    binaryBody{"application/octet-stream"},
+		Answer:  Uploaded{},
+		Creates: true,
+		handle:  (*call).upload,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/uploads/{sha256}",
+		ID:     "uploadState",
+		Says:   "Get the progress of an upload, in order to resume it.",
+		Query:  []parameter{{"size", "total size in bytes"}},
+		Answer: Uploaded{},
+		handle: (*call).uploadState,
+	},
+	{
+		Method: http.MethodPut,
+		Path:   "/uploads/{sha256}",
+		ID:     "uploadRest",
+		Says:   "Resume an upload at the offset returned by uploadState.",
+		Query: []parameter{
+			{"size", "total size in bytes"},
+			{"offset", "position in the document of the first byte of the body"},
+		},
+		Body:   binaryBody{"application/octet-stream"},
+		Answer: Uploaded{},
+		handle: (*call).uploadRest,
+	},
+	{
+		Method: http.MethodDelete,
+		Path:   "/uploads/{sha256}",
+		ID:     "discardUpload",
+		Says: "Remove an upload that will not be sent. " +
+			"The path names the upload's ID or, for a resumable upload, its SHA-256.",
+		handle: noContent(func(c *call) error { return c.visit.DiscardUpload(c.Context(), c.PathValue("sha256")) }),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/faxes",
+		ID:     "send",
+		Says: "Send documents, uploaded earlier or included as multipart/form-data, to one or more numbers. " +
+			"Returns the new fax or, for several numbers, an order (a group with one fax per number).",
+		Body:    Sending{},
+		Answer:  fax.Job{},
+		Creates: true,
+		handle:  (*call).send,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}",
+		ID:     "getSent",
+		Says:   "Get an outgoing fax.",
+		Answer: fax.Job{},
+		handle: (*call).job,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}/received",
+		ID:     "getReceived",
+		Says:   "Get a received fax.",
+		Answer: fax.ReceivedFax{},
+		handle: (*call).receivedFax,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}/pages",
+		ID:     "pages",
+		Says: "Get the pages as TIFF-F or PDF. If a received fax is incomplete or damaged, " +
+			"the Fax-Warning header describes the problem, and a PDF shows the same warning above every page.",
+		Query:  []parameter{pagesFormat, {"pages", "only these pages, in this order, such as 1-3,7,12-; default: all"}},
+		Answer: pagesBody,
+		handle: (*call).pages,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}/receipt",
+		ID:     "receipt",
+		Says:   "Get the signed receipt of a finished fax.",
+		Query:  []parameter{{"format", "pdf or text"}},
+		Answer: binaryBody{"application/pdf"},
+		handle: (*call).receipt,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}/dialogue",
+		ID:     "dialogue",
+		Says:   "Get the call log of a fax's last call.",
+		Answer: Said{},
+		handle: jsonResult(func(c *call) (Said, error) {
+			node, text, err := c.visit.Dialogue(c.Context(), c.PathValue("id"))
+			return Said{node, text}, err
+		}),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/faxes/{id}/cancel",
+		ID:     "cancel",
+		Says: "Cancel a fax. If the response lists nodes in asked, they are cut off and may still send the fax; " +
+			"its state stays cancelled even then.",
+		Answer: fax.Job{},
+		handle: setState(fax.Cancelled),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/faxes/{id}/hold",
+		ID:     "hold",
+		Says:   "Put a pending fax on hold.",
+		Answer: fax.Job{},
+		handle: setState(fax.Held),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/faxes/{id}/resume",
+		ID:     "resume",
+		Says:   "Release a held fax.",
+		Answer: fax.Job{},
+		handle: setState(fax.Queued),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/faxes/{id}/send-anyway",
+		ID:     "sendAnyway",
+		Says:   "Release a fax that waits for an unreachable node, which may have sent it already.",
+		Answer: fax.Job{},
+		handle: jsonResult(func(c *call) (fax.Job, error) { return c.visit.SendAnyway(c.Context(), c.PathValue("id")) }),
+	},
+	{
+		Method:  http.MethodPost,
+		Path:    "/faxes/{id}/resend",
+		ID:      "resend",
+		Says:    "Send the pages of a fax again, or forward a received one.",
+		Body:    Again{},
+		Answer:  fax.Job{},
+		Creates: true,
+		handle:  (*call).resend,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/faxes/{id}/comments",
+		ID:     "listComments",
+		Says:   "List the comments on a fax.",
+		Answer: Page[fax.Comment]{},
+		handle: fullList(func(c *call) ([]fax.Comment, error) {
+			return c.visit.Comments(c.Context(), c.PathValue("id"))
+		}),
+	},
+	{
+		Method:  http.MethodPost,
+		Path:    "/faxes/{id}/comments",
+		ID:      "comment",
+		Says:    "Add a comment to a fax.",
+		Body:    Saying{},
+		Creates: true,
+		handle:  (*call).comment,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/events",
+		ID:     "listEvents",
+		Says: "List the account's events, oldest first. " +
+			"Pass the response's \"next\" as \"after\" in the following request. " +
+			"The status is 410 if events after the cursor are no longer stored.",
+		Query: []parameter{
+			{"after", "cursor: \"next\" of the previous response; omit it to start at the oldest stored event"},
+			{"limit", "maximum number of events"},
+		},
+		Answer: EventPage{},
+		handle: (*call).events,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/events/stream",
+		ID:     "streamEvents",
+		Says: "Receive the account's events as server-sent events. " +
+			"To continue after a disconnect, at any node, send the last ID in the header Last-Event-ID.",
+		Query: []parameter{{
+			"after",
+			"cursor: the ID of the last event received; omit it to start at the oldest stored event",
+		}},
+		Answer: binaryBody{"text/event-stream"},
+		handle: (*call).streamEvents,
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/attention",
+		ID:     "listAttention",
+		Says: "List the nodes, lines and faxes that need attention, as far as the account may see them. " +
+			"The API token needs the scopes \"status\" and \"inbox\".",
+		Answer: Page[Matter]{},
+		handle: fullList(func(c *call) ([]Matter, error) {
+			s, err := Survey(c.Context(), c.visit, time.Now())
+			return s.Matters, err
+		}),
+	},
+	{
+		Method: http.MethodGet,
+		Path:   "/nodes",
+		ID:     "listNodes",
+		Says:   "List the nodes and their lines.",
+		Answer: Page[fax.NodeStatus]{},
+		handle: fullList(func(c *call) ([]fax.NodeStatus, error) { return c.visit.Cluster(c.Context()) }),
+	},
 }

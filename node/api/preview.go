@@ -40,8 +40,25 @@ var pagesFormat = parameter{"format", "tiff (default) or pdf"}
 // previewOperations renders faxes without sending them. The uploads remain available for
 // sending.
 var previewOperations = []operation{
-	{Method: http.MethodPost, Path: "/preview", ID: "preview", Says: "Preview a fax without sending it: page count, call duration and warnings.", Body: Sending{}, Answer: Preview{}, handle: jsonResult((*call).preview)},
-	{Method: http.MethodPost, Path: "/preview/pages", ID: "previewPages", Says: "Get the pages as the recipient would receive them, without sending them.", Query: []parameter{pagesFormat}, Body: Sending{}, Answer: pagesBody, handle: (*call).previewPages},
+	{
+		Method: http.MethodPost,
+		Path:   "/preview",
+		ID:     "preview",
+		Says:   "Preview a fax without sending it: page count, call duration and warnings.",
+		Body:   Sending{},
+		Answer: Preview{},
+		handle: jsonResult((*call).preview),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/preview/pages",
+		ID:     "previewPages",
+		Says:   "Get the pages as the recipient would receive them, without sending them.",
+		Query:  []parameter{pagesFormat},
+		Body:   Sending{},
+		Answer: pagesBody,
+		handle: (*call).previewPages,
+	},
 }
 
 // resolvedOrder is like order, but fails if a name cannot be resolved.

@@ -17,9 +17,23 @@ type Reports interface {
 const maxReport = 10_000
 
 var reportOperations = []operation{
-	{Method: http.MethodGet, Path: "/report", ID: "report", Says: "Count sent, failed and received faxes. Days are in the node's time zone.",
-		Query:  []parameter{{"by", "group rows by account (default), department, site, line, day, number or label; label:NAME groups by the values of the labels NAME=VALUE"}, {"from", "start time, in milliseconds since 1970 UTC"}, {"until", "end time (exclusive), in milliseconds since 1970 UTC"}},
-		Answer: fax.Report{}, handle: jsonResult((*call).report)},
+	{
+		Method: http.MethodGet,
+		Path:   "/report",
+		ID:     "report",
+		Says:   "Count sent, failed and received faxes. Days are in the node's time zone.",
+		Query: []parameter{
+			{
+				"by",
+				"group rows by account (default), department, site, line, day, number or label; " +
+					"label:NAME groups by the values of the labels NAME=VALUE",
+			},
+			{"from", "start time, in milliseconds since 1970 UTC"},
+			{"until", "end time (exclusive), in milliseconds since 1970 UTC"},
+		},
+		Answer: fax.Report{},
+		handle: jsonResult((*call).report),
+	},
 }
 
 func (c *call) report() (fax.Report, error) {

@@ -24,14 +24,42 @@ type TriageRequest struct {
 }
 
 var triageOperations = []operation{
-	{Method: http.MethodGet, Path: "/search", ID: "searchFaxes", Says: "List received and outgoing faxes together, newest first. By default it covers every fax that the account may see, except the trash and junk. Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.", Query: append([]parameter{{"drawer", "received, pending, sent or failed; default: all"}, {"label", "only faxes with exactly this label, such as mrn=771"}, {"owner", "only faxes that this account has sent, or that are assigned to it"}, {"tray", "open, done, trash or junk"}, {"unread", "set to 1 to list only faxes that the account has not read"}, {"todo", "set to 1 to list the account's inbox instead, ordered by turn.at"}, {"oldest", "with todo, set to 1 to list the oldest first"}}, paging...), Answer: Page[fax.Item]{}, handle: jsonResult((*call).searchFaxes)},
-	{Method: http.MethodPost, Path: "/triage", ID: "triage", Says: "Apply an action to up to 256 faxes: done, junk, reopen, trash, discard (trash for everybody), restore, erase (from the trash), take, release, recall (undo an assignment), read or unread. The response has a result for each fax.", Body: TriageRequest{}, Answer: Page[fax.Triaged]{}, handle: fullList(func(c *call) ([]fax.Triaged, error) {
-		var q TriageRequest
-		if err := c.read(&q); err != nil {
-			return nil, err
-		}
-		return c.visit.TriageIn(c.Context(), q.List, q.Action, q.IDs)
-	})},
+	{
+		Method: http.MethodGet,
+		Path:   "/search",
+		ID:     "searchFaxes",
+		Says: "List received and outgoing faxes together, newest first. " +
+			"By default it covers every fax that the account may see, except the trash and junk. " +
+			"Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.",
+		Query: append([]parameter{
+			{"drawer", "received, pending, sent or failed; default: all"},
+			{"label", "only faxes with exactly this label, such as mrn=771"},
+			{"owner", "only faxes that this account has sent, or that are assigned to it"},
+			{"tray", "open, done, trash or junk"},
+			{"unread", "set to 1 to list only faxes that the account has not read"},
+			{"todo", "set to 1 to list the account's inbox instead, ordered by turn.at"},
+			{"oldest", "with todo, set to 1 to list the oldest first"},
+		}, paging...),
+		Answer: Page[fax.Item]{},
+		handle: jsonResult((*call).searchFaxes),
+	},
+	{
+		Method: http.MethodPost,
+		Path:   "/triage",
+		ID:     "triage",
+		Says: "Apply an action to up to 256 faxes: done, junk, reopen, trash, discard (trash for everybody), " +
+			"restore, erase (from the trash), take, release, recall (undo an assignment), read or unread. " +
+			"The response has a result for each fax.",
+		Body:   TriageRequest{},
+		Answer: Page[fax.Triaged]{},
+		handle: fullList(func(c *call) ([]fax.Triaged, error) {
+			var q TriageRequest
+			if err := c.read(&q); err != nil {
+				return nil, err
+			}
+			return c.visit.TriageIn(c.Context(), q.List, q.Action, q.IDs)
+		}),
+	},
 }
 
 func (c *call) searchFaxes() (p Page[fax.Item], err error) {

@@ -37,7 +37,32 @@ type entry struct {
 
 // commands holds all commands available after login. The file for each area declares its
 // part of Visit and a table of its commands.
-var commands = table(sessionCommands, answerCommands, coverCommands, faxCommands, drawerCommands, accountCommands, tokenCommands, ruleCommands, routingCommands, readingCommands, configurationCommands, retentionCommands, importCommands, destinationCommands, deliveryCommands, alarmCommands, callCommands, conflictCommands, mailCommands, triageCommands, pageCommands, filingCommands, drainCommands, bookCommands)
+var commands = table(
+	sessionCommands,
+	answerCommands,
+	coverCommands,
+	faxCommands,
+	drawerCommands,
+	accountCommands,
+	tokenCommands,
+	ruleCommands,
+	routingCommands,
+	readingCommands,
+	configurationCommands,
+	retentionCommands,
+	importCommands,
+	destinationCommands,
+	deliveryCommands,
+	alarmCommands,
+	callCommands,
+	conflictCommands,
+	mailCommands,
+	triageCommands,
+	pageCommands,
+	filingCommands,
+	drainCommands,
+	bookCommands,
+)
 
 func table(areas ...[]entry) map[string]command {
 	byName := map[string]command{}

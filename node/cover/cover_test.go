@@ -159,7 +159,15 @@ func TestWrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &sheet{fonts: fonts(t), pen: pen, style: lettering.Style{Size: 11}}
-	for _, words := range []string{"", "a", "one two three", strings.Repeat("word ", 100), strings.Repeat("x", 500), "  two blanks  between", strings.Repeat("i", 300) + " " + strings.Repeat("W", 90) + " end"} {
+	for _, words := range []string{
+		"",
+		"a",
+		"one two three",
+		strings.Repeat("word ", 100),
+		strings.Repeat("x", 500),
+		"  two blanks  between",
+		strings.Repeat("i", 300) + " " + strings.Repeat("W", 90) + " end",
+	} {
 		for _, maxWidth := range []float64{0.5, 5, 60, 175} {
 			lines, err := s.pen.Wrap(words, s.style, maxWidth)
 			if err != nil {

@@ -128,7 +128,15 @@ func TestEventsGoThroughAnotherNode(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newQueueSite(t, nil)
 			s.kind.InOrder = true
-			s.must(ledger.PutDestination{Destination: fax.Destination{Name: "records", Kind: fax.KindWebhook, Address: "https://example.org", Events: []fax.EventKind{fax.EventReceived, fax.EventDeleted}}, Secret: "s"})
+			s.must(ledger.PutDestination{
+				Destination: fax.Destination{
+					Name:    "records",
+					Kind:    fax.KindWebhook,
+					Address: "https://example.org",
+					Events:  []fax.EventKind{fax.EventReceived, fax.EventDeleted},
+				},
+				Secret: "s",
+			})
 			s.happens("a")
 			if got := s.runPair(time.Second, map[string][]error{"north": {c.north}, "south": {c.south}}); got != c.want {
 				t.Errorf("%v and %v: the attempts are %s, want %s", c.north, c.south, got, c.want)

@@ -30,7 +30,15 @@ func newHook(t *testing.T) *hook {
 	if h.ledger, err = ledger.Open(filepath.Join(h.dirs[1], "ledger"), slog.New(slog.DiscardHandler)); err != nil {
 		t.Fatal(err)
 	}
-	h.must(ledger.PutDestination{Destination: fax.Destination{Name: "archive", Kind: fax.KindWebhook, Address: "https://example.org", Events: []fax.EventKind{fax.EventReceived, fax.EventDeleted}}, Secret: "s"})
+	h.must(ledger.PutDestination{
+		Destination: fax.Destination{
+			Name:    "archive",
+			Kind:    fax.KindWebhook,
+			Address: "https://example.org",
+			Events:  []fax.EventKind{fax.EventReceived, fax.EventDeleted},
+		},
+		Secret: "s",
+	})
 	return h
 }
 
@@ -204,7 +212,16 @@ func TestAddedAgain(t *testing.T) {
 		h.happens("a")
 		time.AfterFunc(5*time.Hour, func() {
 			h.must(ledger.DropDestination{Name: "archive"})
-			h.must(ledger.PutDestination{Destination: fax.Destination{Name: "archive", Kind: fax.KindWebhook, Address: "https://example.org/right", Events: []fax.EventKind{fax.EventReceived}, At: fax.At(time.Now())}, Secret: "s"})
+			h.must(ledger.PutDestination{
+				Destination: fax.Destination{
+					Name:    "archive",
+					Kind:    fax.KindWebhook,
+					Address: "https://example.org/right",
+					Events:  []fax.EventKind{fax.EventReceived},
+					At:      fax.At(time.Now()),
+				},
+				Secret: "s",
+			})
 			h.happens("b")
 		})
 		if got := h.during(6 * time.Hour); !strings.HasSuffix(got, "5h0m0s takes received of b") {

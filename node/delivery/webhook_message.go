@@ -10,7 +10,19 @@ import (
 // messageOf returns the body of the webhook request for an attempt.
 func messageOf(a Attempt) (fax.WebhookMessage, error) {
 	e := a.Event.Event
-	data := fax.WebhookData{Fax: e.Fax, Account: e.Account, Node: e.Node, Number: e.Number, Page: e.Page, Pages: e.Pages, Text: e.Text, By: e.By, Damaged: e.Damaged(), AnswerTo: e.AnswerTo, Alarm: e.Alarm}
+	data := fax.WebhookData{
+		Fax:      e.Fax,
+		Account:  e.Account,
+		Node:     e.Node,
+		Number:   e.Number,
+		Page:     e.Page,
+		Pages:    e.Pages,
+		Text:     e.Text,
+		By:       e.By,
+		Damaged:  e.Damaged(),
+		AnswerTo: e.AnswerTo,
+		Alarm:    e.Alarm,
+	}
 	if e.Kind == fax.EventChanged {
 		data.Reason, data.Text = fax.ChangeReason(e.Text), ""
 	}

@@ -200,9 +200,30 @@ func Open(cfg Config) (*Desk, error) {
 	}
 	d.sending = sending.Config{Uploads: d.uploads, Pages: d.pages, Books: d.books, Abandon: cfg.Abandon, Headed: cfg.Headed, LeaderAhead: cfg.LeaderAhead}
 	d.sending.InDoubt, d.sending.CheckDisk = cfg.InDoubt, cfg.CheckDisk
-	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Trunks: cfg.Trunks, Recorders: cfg.Recorders}
+	d.drawers = drawers.Config{
+		Dir:       d.uploads.Dir(),
+		Blobs:     cfg.Blobs,
+		Pages:     d.pages,
+		Books:     d.books,
+		Headed:    cfg.Headed,
+		Receipt:   cfg.Receipt,
+		Dialogues: cfg.Dialogues,
+		Calls:     cfg.Calls,
+		Trunks:    cfg.Trunks,
+		Recorders: cfg.Recorders,
+	}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
-	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, Backups: cfg.Backups, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
+	d.rules = rules.Config{
+		Reading:    d.drawers.LoadReading,
+		Plan:       cfg.Plan,
+		OwnNumbers: cfg.OwnNumbers,
+		Prepare:    cfg.Prepare,
+		Folders:    cfg.Folders,
+		Backups:    cfg.Backups,
+		AddAlarms:  cfg.AddAlarms,
+		Settings:   cfg.Settings,
+		NewToken:   cfg.Cluster.NewToken,
+	}
 	d.drawers.Lookups = newLookups(cfg)
 	d.rules.Lookups = d.drawers.Lookups
 	d.rules.Sites, d.rules.Activator = cfg.Sites, cfg.Activator

@@ -32,7 +32,9 @@ func (d *Desk) admitExternal(ctx context.Context, c ledger.PutExternalAccount) (
 		return fax.Account{}, errBlocked
 	}
 	if fax.KindOf(err) == fax.NotFound || err == nil && a.Disabled() {
-		return fax.Account{}, cmp.Or(notCommitted, fax.Errorf(fax.Unavailable, "node %s cannot create or enable the account of %q while it has no quorum; retry later or use another node", d.office.Node, c.Person.Login))
+		return fax.Account{}, cmp.Or(notCommitted, fax.Errorf(fax.Unavailable,
+			"node %s cannot create or enable the account of %q while it has no quorum; retry later or use another node",
+			d.office.Node, c.Person.Login))
 	}
 	return a, err
 }

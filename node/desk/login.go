@@ -223,7 +223,9 @@ func (d *Desk) resume(ctx context.Context, l fax.Login) (fax.Session, error) {
 // because a removed node still has the signing key.
 func (d *Desk) refuseRemovedKey(l fax.Login, t tokens.Token) error {
 	l.Account = t.Account
-	d.refused(l, "the session token may be forged: a removed node has its signing key, the session was not logged in from this address before the removal, and no remaining node has checked the user's password")
+	d.refused(l, "the session token may be forged: a removed node has its signing key, "+
+		"the session was not logged in from this address before the removal, "+
+		"and no remaining node has checked the user's password")
 	return tokens.ErrTurned
 }
 

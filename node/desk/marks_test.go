@@ -126,7 +126,14 @@ func TestRedactedFileIsNotStored(t *testing.T) {
 
 func TestSignatureBelongsToItsOwner(t *testing.T) {
 	for name, takeOver := range map[string][]ledger.Command{
-		"namesake":       {ledger.DropAccount{Name: "clerk", Node: "north"}, ledger.AddAccount{Account: fax.Account{Name: "clerk", Rights: fax.Individual}, Hash: mustHash(t, "three unrelated words"), Node: "north"}},
+		"namesake": {
+			ledger.DropAccount{Name: "clerk", Node: "north"},
+			ledger.AddAccount{
+				Account: fax.Account{Name: "clerk", Rights: fax.Individual},
+				Hash:    mustHash(t, "three unrelated words"),
+				Node:    "north",
+			},
+		},
 		"password reset": {ledger.SetPassword{Name: "clerk", Hash: mustHash(t, "three unrelated words"), By: "admin", Node: "north"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -242,7 +242,14 @@ func (d *Desk) sweep(ctx context.Context, missingSessions map[string]orphanSlot,
 		case !known || m.taken != s.Taken:
 			missingSessions[s.ID] = orphanSlot{s.Taken, at}
 		case at.Sub(m.since) >= max(d.sessions.grace(s.Visitor), minOrphanAge):
-			if _, err := d.office.Propose(ctx, ledger.LeaveSeat{ID: s.ID, Account: s.Account, Taken: s.Taken, Why: "the client is no longer connected to any node", Node: d.office.Node, At: fax.At(at)}); err != nil {
+			if _, err := d.office.Propose(ctx, ledger.LeaveSeat{
+				ID:      s.ID,
+				Account: s.Account,
+				Taken:   s.Taken,
+				Why:     "the client is no longer connected to any node",
+				Node:    d.office.Node,
+				At:      fax.At(at),
+			}); err != nil {
 				failure = fmt.Errorf("%s: %w", s.Account, err)
 				continue
 			}

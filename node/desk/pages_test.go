@@ -216,7 +216,11 @@ func pagesOf(t *testing.T, w *testCluster, j fax.Job) string {
 func TestCover(t *testing.T) {
 	d, w, _ := withBooks(t)
 	s := login(t, d, "clerk")
-	if err := d.VisitOf(s).SetProfile(t.Context(), []fax.Setting{{Key: "cover.name", Value: "Anna"}, {Key: "cover.company", Value: "Court\nof " + strings.Repeat("x", 300)}, {Key: "cover.phone", Value: "+49 30 1"}}); err != nil {
+	if err := d.VisitOf(s).SetProfile(t.Context(), []fax.Setting{
+		{Key: "cover.name", Value: "Anna"},
+		{Key: "cover.company", Value: "Court\nof " + strings.Repeat("x", 300)},
+		{Key: "cover.phone", Value: "+49 30 1"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	court := ("Court of " + strings.Repeat("x", 300))[:fax.MaxCoverText]
@@ -226,8 +230,20 @@ func TestCover(t *testing.T) {
 		pages        string
 	}{
 		{"plain", "PAGE", nil, "TIFF PAGE"},
-		{"cover", "PAGE", &fax.Cover{Subject: "s"}, "COVER 123 true {ToName: ToCompany: FromName:Anna FromCompany:" + court + " FromDepartment: FromPhone:+49 30 1 FromFax: Subject:s Comments: Zone:0 Page: Language:}\nTIFF PAGE"},
-		{"own", "PAGE", &fax.Cover{FromName: "Bert", FromCompany: "C", FromPhone: "2", Zone: 60}, "COVER 123 true {ToName: ToCompany: FromName:Bert FromCompany:C FromDepartment: FromPhone:2 FromFax: Subject: Comments: Zone:60 Page: Language:}\nTIFF PAGE"},
+		{
+			"cover",
+			"PAGE",
+			&fax.Cover{Subject: "s"},
+			"COVER 123 true {ToName: ToCompany: FromName:Anna FromCompany:" + court + " FromDepartment: " +
+				"FromPhone:+49 30 1 FromFax: Subject:s Comments: Zone:0 Page: Language:}\nTIFF PAGE",
+		},
+		{
+			"own",
+			"PAGE",
+			&fax.Cover{FromName: "Bert", FromCompany: "C", FromPhone: "2", Zone: 60},
+			"COVER 123 true {ToName: ToCompany: FromName:Bert FromCompany:C FromDepartment: " +
+				"FromPhone:2 FromFax: Subject: Comments: Zone:60 Page: Language:}\nTIFF PAGE",
+		},
 	} {
 		j, err := d.VisitOf(s).Submit(t.Context(), fax.Order{ID: c.id, Upload: upload(t, d, s, c.document), Number: "123", Cover: c.cover})
 		if err != nil {

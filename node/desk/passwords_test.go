@@ -168,10 +168,22 @@ func TestAPITokens(t *testing.T) {
 			scopes  fax.Scopes
 			want    map[string]fax.Kind
 		}{
-			"a clerk's for everything": {clerk, fax.KnownScopes, map[string]fax.Kind{"jobs": none, "inbox": none, "upload": none, "view": fax.NotFound, "assign": no, "rights": no, "password": no, "token": no}},
-			"a clerk's to send":        {clerk, fax.ScopeSend, map[string]fax.Kind{"jobs": no, "inbox": no, "upload": none, "view": no, "assign": no, "rights": no, "password": no, "token": no}},
-			"the admin's to look":      {admin, fax.ScopeStatus | fax.ScopeInbox, map[string]fax.Kind{"jobs": none, "inbox": none, "upload": no, "view": no, "assign": no, "rights": no, "password": no, "token": no}},
-			"the admin's to rule":      {admin, fax.ScopeAdmin | fax.ScopeAssign, map[string]fax.Kind{"jobs": no, "inbox": no, "upload": no, "view": no, "assign": fax.NotFound, "rights": none, "password": no, "token": no}},
+			"a clerk's for everything": {clerk, fax.KnownScopes, map[string]fax.Kind{
+				"jobs": none, "inbox": none, "upload": none, "view": fax.NotFound,
+				"assign": no, "rights": no, "password": no, "token": no,
+			}},
+			"a clerk's to send": {clerk, fax.ScopeSend, map[string]fax.Kind{
+				"jobs": no, "inbox": no, "upload": none, "view": no,
+				"assign": no, "rights": no, "password": no, "token": no,
+			}},
+			"the admin's to look": {admin, fax.ScopeStatus | fax.ScopeInbox, map[string]fax.Kind{
+				"jobs": none, "inbox": none, "upload": no, "view": no,
+				"assign": no, "rights": no, "password": no, "token": no,
+			}},
+			"the admin's to rule": {admin, fax.ScopeAdmin | fax.ScopeAssign, map[string]fax.Kind{
+				"jobs": no, "inbox": no, "upload": no, "view": no,
+				"assign": fax.NotFound, "rights": none, "password": no, "token": no,
+			}},
 		} {
 			s := script(secret(c.session, strings.ReplaceAll(c.scopes.String(), ",", " "), c.scopes, 0))
 			for what, ask := range asks {

@@ -84,7 +84,11 @@ func (p *Plan) add(r Rule, ways map[string]rune) {
 
 // Same reports whether two plans were built from the same configuration.
 func (p *Plan) Same(other *Plan) bool {
-	return p == other || slices.Equal(p.lines, other.lines) && slices.Equal(p.from.Older, other.from.Older) && slices.Equal(p.from.Nodes, other.from.Nodes) && reflect.DeepEqual(p.from.Rules, other.from.Rules)
+	return p == other ||
+		slices.Equal(p.lines, other.lines) &&
+			slices.Equal(p.from.Older, other.from.Older) &&
+			slices.Equal(p.from.Nodes, other.from.Nodes) &&
+			reflect.DeepEqual(p.from.Rules, other.from.Rules)
 }
 
 // Rules returns all rules in evaluation order.

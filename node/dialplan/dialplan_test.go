@@ -85,7 +85,16 @@ func TestPath(t *testing.T) {
 		{"an extension is no public number", []fax.PlanRule{{Numbers: "4*", Node: "a"}}, "412", "Berlin", "rest@Berlin"},
 		{"and is matched as one", []fax.PlanRule{{Numbers: "4*", Node: "a", Inside: "Berlin"}, {Numbers: "4*", Node: "b", Inside: "Bonn"}}, "412", "Berlin", "a@Berlin rest@Berlin"},
 		{"from outside it has another number", []fax.PlanRule{{Numbers: "4??", Inside: "Berlin", Rewrite: "+49304*"}}, "412", "Berlin", "old=+4930412 rest=+4930412"},
-		{"there as an extension, elsewhere as a telephone", []fax.PlanRule{{Numbers: "4??", Inside: "Berlin", Site: "Berlin"}, {Numbers: "4??", Inside: "Berlin", Rewrite: "+49304*"}}, "412", "Berlin", "site Berlin@Berlin old=+4930412 rest=+4930412"},
+		{
+			"there as an extension, elsewhere as a telephone",
+			[]fax.PlanRule{
+				{Numbers: "4??", Inside: "Berlin", Site: "Berlin"},
+				{Numbers: "4??", Inside: "Berlin", Rewrite: "+49304*"},
+			},
+			"412",
+			"Berlin",
+			"site Berlin@Berlin old=+4930412 rest=+4930412",
+		},
 		{"the same lines are asked once", []fax.PlanRule{{Numbers: "+4930*", Lines: []string{"a/1", "b/1"}}, {Numbers: "+49*", Lines: []string{"b/1", "a/1"}}}, "+493012", "", "lines a/1, b/1 old rest"},
 	} {
 		rules := slices.Clone(c.rules)

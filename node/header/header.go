@@ -61,7 +61,8 @@ func Warning(fonts *lettering.Fonts, name string) string {
 	if len(missing) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the page header prints a question mark for %d of the characters in the sender's name, starting with %q (%U); an administrator can install a font that has them or change [HEADER] NAME",
+	return fmt.Sprintf("the page header prints a question mark for %d of the characters in the sender's name, "+
+		"starting with %q (%U); an administrator can install a font that has them or change [HEADER] NAME",
 		len(missing), missing[0], missing[0])
 }
 

@@ -19,13 +19,18 @@ var unloaded = wording{harmless, "linked file or script", "the fax is drawn with
 
 // wordings words each kind of item. A kind without an entry is worded as inventory.Unknown.
 var wordings = map[inventory.Kind]wording{
-	inventory.Unknown:     {lostContent, "item", "%s of an unknown kind may be missing from the fax; check the preview, or print the document to a PDF file"},
-	inventory.Undrawable:  {lostContent, "annotation", "%s cannot be drawn and will be missing; open the document in a PDF reader and print it to a PDF file"},
-	inventory.Comment:     {lostContent, "comment", "the text of %s is not on the fax; to send it, print the document with its comments to a PDF file"},
-	inventory.Attachment:  {lostContent, "embedded file", "the fax lacks %s; save and send each one separately"},
-	inventory.Media:       {lostContent, "sound, video or 3D object", "%s cannot be faxed"},
-	inventory.Overflow:    {lostContent, "form field or text box", "the text of %s does not fit and is cut off; shorten it, or put it on a page of its own"},
-	inventory.Unshaped:    {lostContent, "form field or text box", "the letters of %s cannot be joined correctly; install a font for the script on the server, or open the document in a PDF reader and print it to a PDF file"},
+	inventory.Unknown:    {lostContent, "item", "%s of an unknown kind may be missing from the fax; check the preview, or print the document to a PDF file"},
+	inventory.Undrawable: {lostContent, "annotation", "%s cannot be drawn and will be missing; open the document in a PDF reader and print it to a PDF file"},
+	inventory.Comment:    {lostContent, "comment", "the text of %s is not on the fax; to send it, print the document with its comments to a PDF file"},
+	inventory.Attachment: {lostContent, "embedded file", "the fax lacks %s; save and send each one separately"},
+	inventory.Media:      {lostContent, "sound, video or 3D object", "%s cannot be faxed"},
+	inventory.Overflow:   {lostContent, "form field or text box", "the text of %s does not fit and is cut off; shorten it, or put it on a page of its own"},
+	inventory.Unshaped: {
+		lostContent,
+		"form field or text box",
+		"the letters of %s cannot be joined correctly; install a font for the script on the server, " +
+			"or open the document in a PDF reader and print it to a PDF file",
+	},
 	inventory.Conflict:    {lostContent, "check box", "the fax shows no tick in %s whose stored value is on; open the form in a PDF reader, set the value again and save it"},
 	inventory.DynamicForm: {lostContent, "XFA form", "the file holds %s, and its pages may not show what was filled in; open it in Adobe Reader and print it to a PDF file"},
 	inventory.Equation:    {lostContent, "equation", "%s will be missing; an administrator can install LibreOffice Math, or save the document as PDF"},

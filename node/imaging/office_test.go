@@ -38,10 +38,23 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, f := range [][2]string{
-		{"[Content_Types].xml", `<Types xmlns="` + schemas + `package/2006/content-types"><Override PartName="/xl/workbook.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/></Types>`},
+		{
+			"[Content_Types].xml",
+			`<Types xmlns="` + schemas + `package/2006/content-types">` +
+				`<Override PartName="/xl/workbook.xml" ` +
+				`ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/></Types>`,
+		},
 		{"_rels/.rels", rels + `<Relationship Id="a" Type="` + kinds + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
-		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="worksheets/sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
-		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/>` + second + `</sheets><calcPr fullCalcOnLoad="` + fmt.Sprint(strings.Contains(rows, "</f><v>0<")) + `"/></workbook>`},
+		{
+			"xl/_rels/workbook.xml.rels",
+			rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="worksheets/sheet.xml"/>` +
+				`<Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`,
+		},
+		{
+			"xl/workbook.xml",
+			`<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/>` + second +
+				`</sheets><calcPr fullCalcOnLoad="` + fmt.Sprint(strings.Contains(rows, "</f><v>0<")) + `"/></workbook>`,
+		},
 		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font><font><sz val="14"/><color rgb="FFFFFFFF"/></font>` +
 			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill>` +
 			`<fill><patternFill patternType="solid"><fgColor rgb="FFE2F0D9"/></patternFill></fill><fill><patternFill patternType="solid"><fgColor rgb="FFFBE5D6"/></patternFill></fill></fills>` +
@@ -49,11 +62,24 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 			`<xf fillId="2" applyFill="1"/><xf fillId="3" applyFill="1"/><xf fillId="4" applyFill="1"/><xf numFmtId="10" applyNumberFormat="1"/></cellXfs></styleSheet>`},
 		{"xl/worksheets/_rels/sheet.xml.rels", rels + `<Relationship Id="chart" Type="` + kinds + `/drawing" Target="../drawing.xml"/></Relationships>`},
 		{"xl/_rels/drawing.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/chart" Target="chart.xml"/></Relationships>`},
-		{"xl/drawing.xml", `<wsDr xmlns="` + drawing + `spreadsheetDrawing" xmlns:a="` + drawing + `main" xmlns:r="` + kinds + `"><twoCellAnchor><from><col>2</col><colOff>0</colOff><row>0</row><rowOff>0</rowOff></from><to><col>5</col><colOff>0</colOff><row>9</row><rowOff>0</rowOff></to>` +
-			`<graphicFrame><nvGraphicFramePr><cNvPr id="1" name="Pie"/></nvGraphicFramePr><a:graphic><a:graphicData uri="` + drawing + `chart"><chart xmlns="` + drawing + `chart" r:id="a"/></a:graphicData></a:graphic></graphicFrame><clientData/></twoCellAnchor></wsDr>`},
+		{
+			"xl/drawing.xml",
+			`<wsDr xmlns="` + drawing + `spreadsheetDrawing" xmlns:a="` + drawing + `main" xmlns:r="` + kinds + `">` +
+				`<twoCellAnchor><from><col>2</col><colOff>0</colOff><row>0</row><rowOff>0</rowOff></from>` +
+				`<to><col>5</col><colOff>0</colOff><row>9</row><rowOff>0</rowOff></to>` +
+				`<graphicFrame><nvGraphicFramePr><cNvPr id="1" name="Pie"/></nvGraphicFramePr>` +
+				`<a:graphic><a:graphicData uri="` + drawing + `chart"><chart xmlns="` + drawing + `chart" r:id="a"/>` +
+				`</a:graphicData></a:graphic></graphicFrame><clientData/></twoCellAnchor></wsDr>`,
+		},
 		{"xl/chart.xml", `<chartSpace xmlns="` + drawing + `chart"><chart><plotArea><pieChart><ser><val><numRef><f>A!$B$1:$B$2</f></numRef></val></ser></pieChart></plotArea></chart>` +
 			`<spPr><solidFill xmlns="` + drawing + `main"><srgbClr val="FFFFFF"/></solidFill></spPr></chartSpace>`},
-		{"xl/worksheets/sheet.xml", `<worksheet ` + main + ` xmlns:r="` + kinds + `"><cols><col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
+		{
+			"xl/worksheets/sheet.xml",
+			`<worksheet ` + main + ` xmlns:r="` + kinds + `"><cols>` +
+				`<col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/>` +
+				`<col min="2" max="2" width="4" customWidth="1"/></cols>` +
+				`<sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`,
+		},
 	} {
 		w, err := z.Create(f[0])
 		if err != nil {

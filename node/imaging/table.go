@@ -174,7 +174,10 @@ func readCSV(text string, separator rune) [][]string {
 			mixed = mixed || slices.ContainsFunc(row[2:], func(field string) bool { return field != "" && field[0] != ' ' })
 		}
 	}
-	named := separator == ';' || strings.Contains(text, `","`) || !slices.ContainsFunc(heading, mayContinueNumber) || len(heading) >= manyColumns && full == len(rows) && !slices.ContainsFunc(heading, spacedNumbers.MatchString)
+	named := separator == ';' ||
+		strings.Contains(text, `","`) ||
+		!slices.ContainsFunc(heading, mayContinueNumber) ||
+		len(heading) >= manyColumns && full == len(rows) && !slices.ContainsFunc(heading, spacedNumbers.MatchString)
 	prose := 2*spaced > len(rows) && (mixed || full < len(rows) || full < minSpacedRows)
 	if len(heading) < minColumns || !named || full < 2 || 3*full < 2*len(rows) || prose {
 		return nil

@@ -93,7 +93,14 @@ func dialTCP(ctx context.Context, addr string) (net.Conn, error) {
 
 // dialCallback connects to a client's notification port, with mutual authentication. It sends
 // initialFrames together with this node's credentials.
-func dialCallback(ctx context.Context, dial func(context.Context, string) (net.Conn, error), clientAddr netip.AddrPort, config *tls.Config, hello wire.Hello, initialFrames ...wire.Frame) (*wire.Link, error) {
+func dialCallback(
+	ctx context.Context,
+	dial func(context.Context, string) (net.Conn, error),
+	clientAddr netip.AddrPort,
+	config *tls.Config,
+	hello wire.Hello,
+	initialFrames ...wire.Frame,
+) (*wire.Link, error) {
 	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
 	defer cancel()
 	conn, err := dial(ctx, clientAddr.String())

@@ -140,7 +140,9 @@ func (p Place) viaCarrier(number, national string) (string, error) {
 	}
 	example := carrierPrefixes[p.Country]
 	if len(p.Trunk) < len(example) {
-		return "", fmt.Errorf("in %s a call to another area needs a carrier code: set [TELEPHONE] TRUNKPREFIX to 0 followed by the carrier code, such as %s, and AREA to the site's area code", p.Country, example)
+		return "", fmt.Errorf("in %s a call to another area needs a carrier code: "+
+			"set [TELEPHONE] TRUNKPREFIX to 0 followed by the carrier code, such as %s, and AREA to the site's area code",
+			p.Country, example)
 	}
 	return p.Trunk + national, nil
 }

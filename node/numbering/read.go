@@ -55,7 +55,9 @@ func (p Place) checkLayout(n phone.Number, l phone.Layout) error {
 	local := canonical == digits || p.local(canonical) == digits
 	switch {
 	case l.Spreadsheet && lostZero:
-		return fmt.Errorf("the number %s comes from a spreadsheet, which may have removed a leading 0, so it may be %s or %s: write it with the area code, or with + and the country code", digits, canonical, withZero)
+		return fmt.Errorf("the number %s comes from a spreadsheet, which may have removed a leading 0, "+
+			"so it may be %s or %s: write it with the area code, or with + and the country code",
+			digits, canonical, withZero)
 	case local && (l.Area || lostZero && startsWithArea(l, withZero) || p.truncated(l)):
 		return fmt.Errorf("%s looks like an area code, but %s would be dialled as a local number: write the complete number, or + and the country code", l.Groups[0], digits)
 	}

@@ -27,8 +27,23 @@ func TestTestNumber(t *testing.T) {
 		says               []string
 		note               string // the note, or the reason for waiting
 	}{
-		{"as planned", "+4511", "", free, free, "c +4511", []string{"for the extensions of the site Berlin", "Line c/1 would make the call.", "rewrites the number to +4521", "+4521 does not match +453*", "is not used", "is not used"}, ""},
-		{"the site is down", "+4511", "", down, free, "b +4521", []string{"", "no line works. The next rule is tried after 5 seconds.", "", "", "Line b/1 would make the call."}, "the site Copenhagen, where no line works; another"},
+		{
+			"as planned", "+4511", "", free, free, "c +4511",
+			[]string{
+				"for the extensions of the site Berlin",
+				"Line c/1 would make the call.",
+				"rewrites the number to +4521",
+				"+4521 does not match +453*",
+				"is not used",
+				"is not used",
+			},
+			"",
+		},
+		{
+			"the site is down", "+4511", "", down, free, "b +4521",
+			[]string{"", "no line works. The next rule is tried after 5 seconds.", "", "", "Line b/1 would make the call."},
+			"the site Copenhagen, where no line works; another",
+		},
 		{"it is busy", "+4511", "", "sending", free, "", []string{"", "no line is free. The next rule is tried after 60 seconds."}, "where no line is free; other lines may call in 60 seconds."},
 		{"it is closed", "+4511", "", answerOnly, free, "", []string{"", "no line makes calls now. The fax waits for these lines."}, "where no line makes calls now."},
 		{"any line", "+4531", "", down, free, "b +4531", []string{"", "", "", "Any line may call", "not evaluated: the rule open is the last"}, "Copenhagen"},

@@ -38,7 +38,17 @@ func TestTogether(t *testing.T) {
 		waits   []fax.Job
 		want    []string
 	}{
-		{"urgent ones first, then the oldest", []fax.Job{call}, []fax.Job{queued("b", "+451", 2), queued("a", "+45-1", 1), with(fax.Urgent, queued("c", "+451", 3)), queued("other", "+452", 1)}, []string{"c", "a"}},
+		{
+			"urgent ones first, then the oldest",
+			[]fax.Job{call},
+			[]fax.Job{
+				queued("b", "+451", 2),
+				queued("a", "+45-1", 1),
+				with(fax.Urgent, queued("c", "+451", 3)),
+				queued("other", "+452", 1),
+			},
+			[]string{"c", "a"},
+		},
 		{"nobody much younger than a fax that waits for the line", []fax.Job{call}, []fax.Job{queued("a", "+451", ahead), queued("b", "+451", ahead+1), queued("other", "+452", 0)}, []string{"a"}},
 		{"not before somebody is called", []fax.Job{begun}, []fax.Job{queued("a", "+451", 1)}, nil},
 		{"not with another telephone of that number", []fax.Job{call}, []fax.Job{elsewhere, queued("extension", "+451,,12", 1)}, nil},

@@ -151,7 +151,9 @@ func heldReason(nodes []string) string {
 	if len(nodes) > 1 {
 		who, they = "Nodes "+strings.Join(nodes, ", "), "they"
 	}
-	text := fmt.Sprintf("%s accepted this fax while cut off from the cluster and may be sending it. It is held until %s can be reached or removed. To send it now, possibly twice: faxmesh resume --anyway", who, they)
+	text := fmt.Sprintf("%s accepted this fax while cut off from the cluster and may be sending it. "+
+		"It is held until %s can be reached or removed. To send it now, possibly twice: faxmesh resume --anyway",
+		who, they)
 	if len(text) > fax.MaxReason {
 		text = fmt.Sprintf("The fax is held because %d servers that were cut off may be sending it. To send it now, possibly twice: faxmesh resume --anyway", len(nodes))
 	}

@@ -145,8 +145,15 @@ func attentionRows(matters []api.Matter, l *locale.Locale) (all []attentionRow) 
 }
 
 var attentionTitles = map[string]string{
-	attention.Node: msg("Server not responding"), attention.Line: msg("Line down"), attention.Failing: msg("Line fails often"), attention.Failed: msg("Fax not sent"), attention.Stuck: msg("Fax stuck in the queue"),
-	attention.Held: msg("Fax on hold"), attention.Asked: msg("Unexpected fax machine answered"), attention.Unassigned: msg("Fax not assigned"), attention.Unread: msg("Fax not read"),
+	attention.Node:        msg("Server not responding"),
+	attention.Line:        msg("Line down"),
+	attention.Failing:     msg("Line fails often"),
+	attention.Failed:      msg("Fax not sent"),
+	attention.Stuck:       msg("Fax stuck in the queue"),
+	attention.Held:        msg("Fax on hold"),
+	attention.Asked:       msg("Unexpected fax machine answered"),
+	attention.Unassigned:  msg("Fax not assigned"),
+	attention.Unread:      msg("Fax not read"),
 	attention.Undelivered: msg("Fax not delivered"),
 	attention.NoDefault:   msg("No default department"),
 }

@@ -114,7 +114,14 @@ type cardNumber struct {
 	Kind, Number, Send string // Send is the URL of a new fax to Number
 }
 
-var numberLabels = map[fax.NumberKind]string{fax.FaxNumber: msg("Fax"), fax.FaxHome: msg("Home fax"), fax.WorkNumber: msg("Telephone"), fax.HomeNumber: msg("Home telephone"), fax.MobileNumber: msg("Mobile"), fax.OtherNumber: msg("Other")}
+var numberLabels = map[fax.NumberKind]string{
+	fax.FaxNumber:    msg("Fax"),
+	fax.FaxHome:      msg("Home fax"),
+	fax.WorkNumber:   msg("Telephone"),
+	fax.HomeNumber:   msg("Home telephone"),
+	fax.MobileNumber: msg("Mobile"),
+	fax.OtherNumber:  msg("Other"),
+}
 
 // book serves the address book page: the list of entries and the selected entry.
 func (r *request) book() error {

@@ -100,7 +100,12 @@ func TestBookGroupEditing(t *testing.T) {
 	b.post("/book-group/courts/g1", url.Values{"remove": {"e2"}})
 	b.post("/book-group/courts/g1", url.Values{"delete": {"1"}})
 	b.post("/book-group/courts/g1", url.Values{"renew": {"e2"}})
-	if g := d.groups; len(g) != 5 || g[4].Add[0] != (fax.Member{Entry: "e2"}) || g[0].ID != "g1" || g[0].Name != nil || g[1].ID == "g1" || *g[1].Name != "Wards" || g[2].Remove[0] != "e2" || g[2].Drop || !g[3].Drop {
+	if g := d.groups; len(g) != 5 ||
+		g[4].Add[0] != (fax.Member{Entry: "e2"}) ||
+		g[0].ID != "g1" || g[0].Name != nil ||
+		g[1].ID == "g1" || *g[1].Name != "Wards" ||
+		g[2].Remove[0] != "e2" || g[2].Drop ||
+		!g[3].Drop {
 		t.Errorf("changes: %+v", g)
 	}
 }

@@ -97,8 +97,15 @@ func (l *fakeBooks) EditBookGroup(_ context.Context, _ string, c fax.BookGroupCh
 func openBookDesk(t *testing.T) (*browser, *fakeBooks) {
 	books := []fax.AddressBook{{MayEdit: true}, {Name: "Courts", ID: "c1", MayEdit: true}, {Name: "Bank <1>", ID: "b1"}}
 	l := &fakeBooks{books: books, entries: map[string][]fax.Entry{
-		"":         {{ID: "e1", Name: "Saltmere Pharmacy", Numbers: []fax.Reachable{{Number: "0302", Kind: fax.FaxNumber}, {Number: "0303", Kind: fax.WorkNumber}}}},
-		"Courts":   {{ID: "e2", Name: hostile, Notes: hostile, Company: "County", Mails: []fax.Mail{{Address: "a@b.example"}}, Numbers: []fax.Reachable{{Number: "0400", Kind: fax.FaxNumber, Label: "registry"}}}},
+		"": {{ID: "e1", Name: "Saltmere Pharmacy", Numbers: []fax.Reachable{{Number: "0302", Kind: fax.FaxNumber}, {Number: "0303", Kind: fax.WorkNumber}}}},
+		"Courts": {{
+			ID:      "e2",
+			Name:    hostile,
+			Notes:   hostile,
+			Company: "County",
+			Mails:   []fax.Mail{{Address: "a@b.example"}},
+			Numbers: []fax.Reachable{{Number: "0400", Kind: fax.FaxNumber, Label: "registry"}},
+		}},
 		"Bank <1>": {{ID: "e3", Name: "Accounts"}},
 	}}
 	s := New(Config{Desk: fakeLogin{l.desk()}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
@@ -165,7 +172,12 @@ func TestEditBook(t *testing.T) {
 		!slices.Equal(c.Now.Numbers, []fax.Reachable{{Number: "0401", Kind: fax.FaxNumber, Label: "registry"}, {Number: "0402", Kind: fax.WorkNumber}}) {
 		t.Errorf("changed from %+v to %+v", c.Was, c.Now)
 	}
-	if w := b.post("/book/new-entry", url.Values{"book": {"own"}, "name": {"Ward 4"}, "kind": {"fax"}, "number": {"0304"}}); w.Header().Get("Location") != "/book/own/id1" || l.changes[1].Was != nil || l.changes[1].Now.Name != "Ward 4" {
+	if w := b.post("/book/new-entry", url.Values{
+		"book":   {"own"},
+		"name":   {"Ward 4"},
+		"kind":   {"fax"},
+		"number": {"0304"},
+	}); w.Header().Get("Location") != "/book/own/id1" || l.changes[1].Was != nil || l.changes[1].Now.Name != "Ward 4" {
 		t.Errorf("%d, %+v\n%s", w.Code, l.changes, w.Body)
 	}
 	if w := b.post("/book/own/e1/delete", nil); w.Header().Get("Location") != "/book" || l.changes[2].Now != nil || l.changes[2].Was.ID != "e1" {

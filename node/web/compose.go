@@ -198,7 +198,9 @@ func adaptError(err error) error {
 		return fax.Errorf(fax.Locked, "A file needs a password. Enter the correct one under More options.")
 	}
 	if fax.KindOf(err) == fax.Conflict {
-		return fax.Errorf(fax.Conflict, "Nothing was sent, because this form was already submitted with different contents. Look for the earlier fax under Outgoing, or press Send again to send this as a new fax.")
+		return fax.Errorf(fax.Conflict,
+			"Nothing was sent, because this form was already submitted with different contents. "+
+				"Look for the earlier fax under Outgoing, or press Send again to send this as a new fax.")
 	}
 	return err
 }

@@ -30,7 +30,13 @@ func TestDeliveriesPage(t *testing.T) {
 		ledger.MoveDeliveries{IDs: []string{folder}, From: "north"})
 	b := c.browser(fax.Administrator)
 	page := b.get("/admin/deliveries?redirect=" + folder).Body.String()
-	for _, want := range []string{html.EscapeString(markupName), "received (Fax from Laboratory)", "Failed. No such user.", "No running server is configured for this folder.", "Redirect the delivery to folder lab"} {
+	for _, want := range []string{
+		html.EscapeString(markupName),
+		"received (Fax from Laboratory)",
+		"Failed. No such user.",
+		"No running server is configured for this folder.",
+		"Redirect the delivery to folder lab",
+	} {
 		if !strings.Contains(page, want) || unescaped(page) {
 			t.Errorf("the page lacks %q, or has a script", want)
 		}

@@ -180,7 +180,11 @@ func withCurrent(options []option, current string, l *locale.Locale) []option {
 // waitChoices returns the three delay drop-downs of the dial plan form. Each includes the
 // edited rule's current value.
 func waitChoices(f form, l *locale.Locale) []waitChoice {
-	all := []waitChoice{{Field: "down", Text: l.T("If all lines are down")}, {Field: "closed", Text: l.T("If all lines are outside their calling hours")}, {Field: "busy", Text: l.T("If all lines are busy")}}
+	all := []waitChoice{
+		{Field: "down", Text: l.T("If all lines are down")},
+		{Field: "closed", Text: l.T("If all lines are outside their calling hours")},
+		{Field: "busy", Text: l.T("If all lines are busy")},
+	}
 	for i := range all {
 		seconds := []int{fax.Stay, 0, 5, 60, 600}
 		if has, err := strconv.Atoi(f.Of("rule", all[i].Field)); err == nil && !slices.Contains(seconds, has) {

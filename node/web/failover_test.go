@@ -122,7 +122,9 @@ func TestCrossOriginLimits(t *testing.T) {
 		if got := w.Header().Get("Access-Control-Allow-Origin"); got != want || w.Code != http.StatusNoContent || w.Body.Len() > 0 {
 			t.Errorf("a page of %q is told %d, allowed %q", origin, w.Code, got)
 		}
-		if policy := w.Header().Get("Content-Security-Policy"); !strings.HasSuffix(policy, "connect-src 'self' https://fax1.example https://fax3.example:7480; form-action 'self' https://fax1.example https://fax3.example:7480") {
+		if policy := w.Header().Get("Content-Security-Policy"); !strings.HasSuffix(policy,
+			"connect-src 'self' https://fax1.example https://fax3.example:7480; "+
+				"form-action 'self' https://fax1.example https://fax3.example:7480") {
 			t.Errorf("the policy is %q", policy)
 		}
 	}

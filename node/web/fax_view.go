@@ -139,7 +139,18 @@ func (p *faxView) printable() *faxView {
 }
 
 func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
-	p := &faxView{ID: f.ID, Name: senderOf(f, l), Received: true, Pages: rotated(sheets("/fax/"+f.ID, f.Fax.Pages), f.Rotation), Total: f.Fax.Pages, Number: f.Caller, Title: f.Title, at: f.At, partOf: f.PartOf, received: f}
+	p := &faxView{
+		ID:       f.ID,
+		Name:     senderOf(f, l),
+		Received: true,
+		Pages:    rotated(sheets("/fax/"+f.ID, f.Fax.Pages), f.Rotation),
+		Total:    f.Fax.Pages,
+		Number:   f.Caller,
+		Title:    f.Title,
+		at:       f.At,
+		partOf:   f.PartOf,
+		received: f,
+	}
 	p.Line = appendNumber(locale.Capitalize(l.Time(f.At.Time())), otherNumber(p.Name, l.InlinePhone(f.Caller)))
 	if p.Warning = l.Phrase(f.Warning()); p.Warning != "" {
 		p.State = badge{Colour: "warn", Sign: "alarm", Head: p.Warning, More: l.T("If you need the missing or damaged part, ask the sender to resend the fax.")}
@@ -176,9 +187,25 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 }
 
 func jobView(j fax.Job, l *locale.Locale) *faxView {
-	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original, owner: j.Owner}
+	p := &faxView{
+		ID:       j.ID,
+		Name:     l.Phone(j.Number),
+		Number:   j.Number,
+		State:    jobBadge(j, l),
+		Pages:    sheets("/fax/"+j.ID, j.Fax.Pages),
+		Total:    j.Fax.Pages,
+		at:       j.Submitted,
+		original: j.Original,
+		owner:    j.Owner,
+	}
 	p.Title = j.Title
-	p.May = allowedActions{Stop: !j.State.Ended(), Hold: j.State == fax.Queued, Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0, Again: j.State.Ended() && j.Fax.Hash != "", Prove: j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != ""}
+	p.May = allowedActions{
+		Stop:   !j.State.Ended(),
+		Hold:   j.State == fax.Queued,
+		Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0,
+		Again:  j.State.Ended() && j.Fax.Hash != "",
+		Prove:  j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != "",
+	}
 	p.May.Prove = p.May.Prove && j.Imported == ""
 	if j.CutOff != "" {
 		p.May = allowedActions{}
@@ -200,7 +227,15 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 	if j.Tries > 0 {
 		tries = fmt.Sprint(j.Tries)
 	}
-	p.Facts = facts(l.T("Number"), l.Phone(j.Number), l.T("International number"), l.Phone(j.InternationalNumber()), l.T("Station ID"), remote, l.T("Last call"), call, l.T("Attempts"), tries, l.T("Submitted"), l.ShortTime(j.Submitted.Time()), l.T("Imported"), j.Imported)
+	p.Facts = facts(
+		l.T("Number"), l.Phone(j.Number),
+		l.T("International number"), l.Phone(j.InternationalNumber()),
+		l.T("Station ID"), remote,
+		l.T("Last call"), call,
+		l.T("Attempts"), tries,
+		l.T("Submitted"), l.ShortTime(j.Submitted.Time()),
+		l.T("Imported"), j.Imported,
+	)
 	if before := j.Effort.Deadline(); before != 0 {
 		p.Facts = append(p.Facts, fact{l.T("Must arrive before"), l.ShortTime(before.Time())})
 	}

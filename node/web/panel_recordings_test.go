@@ -32,7 +32,9 @@ func TestRecordingsPage(t *testing.T) {
 			t.Errorf("the page has %q: %t", text, !want)
 		}
 	}
-	if r := b.get("/admin/recording/c1"); r.Body.String() != "c1" || r.Header().Get("Content-Disposition") != "attachment; filename=c1.pcap" || !strings.Contains(r.Header().Get("Cache-Control"), "no-store") {
+	if r := b.get("/admin/recording/c1"); r.Body.String() != "c1" ||
+		r.Header().Get("Content-Disposition") != "attachment; filename=c1.pcap" ||
+		!strings.Contains(r.Header().Get("Cache-Control"), "no-store") {
 		t.Errorf("download: %v %q", r.Header(), r.Body)
 	}
 }

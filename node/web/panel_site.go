@@ -22,9 +22,11 @@ var (
 		Button: msg("Make it a main site"),
 	}
 	branchSite = siteKind{
-		Value:  "branch",
-		Name:   msg("Branch#site"),
-		About:  msg("A small office whose server may be switched off or stolen. It sends and receives as usual, but has no standing vote, makes no backups, and keeps other sites' faxes only if no main site can."),
+		Value: "branch",
+		Name:  msg("Branch#site"),
+		About: msg("A small office whose server may be switched off or stolen. " +
+			"It sends and receives as usual, but has no standing vote, makes no backups, " +
+			"and keeps other sites' faxes only if no main site can."),
 		Button: msg("Make it a branch"),
 	}
 )

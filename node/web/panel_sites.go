@@ -102,11 +102,15 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 			{Name: "name", Label: msg("New name"), Required: true},
 		}}})
 	if len(removable) > 0 {
-		sections = append(sections, section{Title: msg("Remove a server"), Hint: msg("Remove only a server that will not return. This cannot be undone. To retire a running server, run faxmeshd leave on it."),
+		sections = append(sections, section{
+			Title: msg("Remove a server"),
+			Hint: msg("Remove only a server that will not return. This cannot be undone. " +
+				"To retire a running server, run faxmeshd leave on it."),
 			Form: &panelForm{Action: "remove", Button: msg("Remove"), Inputs: []input{
 				{Name: "node", Label: msg("Server"), Type: "select", Options: append([]option{{"", r.T("Choose a server.")}}, removable...)},
 				{Name: "force", Label: msg("Even if it is running, or has the only copy of a document (--force)"), Type: "checkbox"},
-			}}})
+			}},
+		})
 	}
 	return sections, err
 }

@@ -250,7 +250,17 @@ func (r *request) sessionRows(online []fax.Online, returnURL string) (all []sess
 		if host, _, err := net.SplitHostPort(o.Remote); err == nil {
 			where = host
 		}
-		x := sessionRow{ID: o.ID, Account: o.Account, FullName: r.fullName(o.Account), Address: personAddress(o.Account), Where: r.clientLabel(o.Client) + ", " + where, Node: o.Node, Since: r.ShortTime(o.Since.Time()), Here: o.ID == r.session().ID, Back: returnURL}
+		x := sessionRow{
+			ID:       o.ID,
+			Account:  o.Account,
+			FullName: r.fullName(o.Account),
+			Address:  personAddress(o.Account),
+			Where:    r.clientLabel(o.Client) + ", " + where,
+			Node:     o.Node,
+			Since:    r.ShortTime(o.Since.Time()),
+			Here:     o.ID == r.session().ID,
+			Back:     returnURL,
+		}
 		if o.Active != 0 {
 			x.Activity = r.ShortTime(o.Active.Time())
 		}

@@ -77,7 +77,21 @@ func TestPeople(t *testing.T) {
 		has  []string
 		not  []string
 	}{
-		{"/admin/people", []string{"Everything", "Send faxes; read all received faxes.", "Password change required", "Visitor", "never", year, "192.0.2.7", `value="` + session + `"`, `/admin/person?name=joel+%26+mina"`}, []string{`name="session" value="` + own + `"`}},
+		{
+			"/admin/people",
+			[]string{
+				"Everything",
+				"Send faxes; read all received faxes.",
+				"Password change required",
+				"Visitor",
+				"never",
+				year,
+				"192.0.2.7",
+				`value="` + session + `"`,
+				`/admin/person?name=joel+%26+mina"`,
+			},
+			[]string{`name="session" value="` + own + `"`},
+		},
 		{"/admin/people?search=JOEL", []string{"joel"}, []string{"walk-in"}},
 		{"/admin/people?from=4", []string{"walk-in"}, []string{"Everything"}},
 		{"/admin/person?name=JOEL", []string{`name="right" value="1" checked`, year, `value="` + session + `"`, "/admin/person/block", "/admin/person/offboard"}, []string{`name="right" value="2" checked`}},
@@ -156,7 +170,15 @@ func TestPersonActions(t *testing.T) {
 			t.Errorf("%s with %s is not applied", x.path, x.form)
 		}
 	}
-	if w := b.post("/admin/people", url.Values{"name": {"omar"}, "password": {"pw123"}, "right": {"2"}}); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "fewer than 8") || !strings.Contains(w.Body.String(), `value="omar"`) || !strings.Contains(w.Body.String(), `value="2" checked`) || strings.Contains(w.Body.String(), "pw123") {
+	if w := b.post("/admin/people", url.Values{
+		"name":     {"omar"},
+		"password": {"pw123"},
+		"right":    {"2"},
+	}); w.Code != http.StatusUnprocessableEntity ||
+		!strings.Contains(w.Body.String(), "fewer than 8") ||
+		!strings.Contains(w.Body.String(), `value="omar"`) ||
+		!strings.Contains(w.Body.String(), `value="2" checked`) ||
+		strings.Contains(w.Body.String(), "pw123") {
 		t.Errorf("a short password: %d\n%s", w.Code, w.Body)
 	}
 	if w := b.post("/admin/person/lock", url.Values{"name": {"Clerk"}}); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "another administrator") {

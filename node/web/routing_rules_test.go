@@ -11,9 +11,28 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
-var everyField = fax.RoutingRule{Name: "ward", Called: []string{"0300..0399", "04*"}, Callers: []string{"none"}, Stations: []string{"Lab, Inc*"}, Subaddresses: []string{"12"},
-	Lines: []string{"north/*"}, Codes: []string{"A,1*"}, Texts: []string{"Doe, Jane"}, Wait: 90, Hours: "Sat, Sun", Zone: "UTC", Accounts: []string{"ana"}, Departments: []string{"Wards"}, Mail: []string{"a@example.org"}, LinkOnly: true,
-	Printers: []string{"hall"}, Folders: []string{"records"}, Forward: []string{"0401,12"}, ForwardAs: "joel", Continue: true}
+var everyField = fax.RoutingRule{
+	Name:         "ward",
+	Called:       []string{"0300..0399", "04*"},
+	Callers:      []string{"none"},
+	Stations:     []string{"Lab, Inc*"},
+	Subaddresses: []string{"12"},
+	Lines:        []string{"north/*"},
+	Codes:        []string{"A,1*"},
+	Texts:        []string{"Doe, Jane"},
+	Wait:         90,
+	Hours:        "Sat, Sun",
+	Zone:         "UTC",
+	Accounts:     []string{"ana"},
+	Departments:  []string{"Wards"},
+	Mail:         []string{"a@example.org"},
+	LinkOnly:     true,
+	Printers:     []string{"hall"},
+	Folders:      []string{"records"},
+	Forward:      []string{"0401,12"},
+	ForwardAs:    "joel",
+	Continue:     true,
+}
 
 func TestRoutingRulePages(t *testing.T) {
 	c := withRules(t)

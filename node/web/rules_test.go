@@ -66,8 +66,30 @@ func TestRulePages(t *testing.T) {
 		has  []string
 		not  string
 	}{
-		{"/admin/dialling", []string{markupName, hostile, "site Berlin", "Down: next rule after 7 seconds; busy: wait.", "Move down: " + markupName, `name="prefix" value="+4930"`, "+49900*"}, "Move down: closed"},
-		{"/admin/dialling?change=" + url.QueryEscape(markupName), []string{`value="site Berlin" selected`, `<option value="7" selected>`, `name="place" value="1"`, `value="` + markupName + `" required readonly`, "Remove the rule"}, ""},
+		{
+			"/admin/dialling",
+			[]string{
+				markupName,
+				hostile,
+				"site Berlin",
+				"Down: next rule after 7 seconds; busy: wait.",
+				"Move down: " + markupName,
+				`name="prefix" value="+4930"`,
+				"+49900*",
+			},
+			"Move down: closed",
+		},
+		{
+			"/admin/dialling?change=" + url.QueryEscape(markupName),
+			[]string{
+				`value="site Berlin" selected`,
+				`<option value="7" selected>`,
+				`name="place" value="1"`,
+				`value="` + markupName + `" required readonly`,
+				"Remove the rule",
+			},
+			"",
+		},
 		{"/admin/dialling?change=closed", []string{`value="site Bonn" selected`, `value="Bonn" selected`}, ""},
 		{"/admin/routes", []string{"ana, joel", "Some faxes may stay unassigned", "ana (supervisor), joel, mina", "0301, north/line1"}, "Remove the department"},
 		{"/admin/routes", []string{`action="/admin/routes/default"`}, `action="/admin/routes/route"`},

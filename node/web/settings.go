@@ -191,7 +191,13 @@ func checkBox(s fax.Setting, checked, onByDefault bool) []fax.Setting {
 // muted reports whether the user turned off notifications for this kind of event. The page
 // is refreshed regardless.
 func (r *request) muted(kind fax.EventKind) bool {
-	key := map[fax.EventKind]string{fax.EventReceived: "notify.received", fax.EventAssigned: "notify.received", fax.EventAnswered: "notify.received", fax.EventSent: "notify.sent", fax.EventFailed: "notify.failed"}[kind]
+	key := map[fax.EventKind]string{
+		fax.EventReceived: "notify.received",
+		fax.EventAssigned: "notify.received",
+		fax.EventAnswered: "notify.received",
+		fax.EventSent:     "notify.sent",
+		fax.EventFailed:   "notify.failed",
+	}[kind]
 	if key == "" {
 		return false
 	}

@@ -68,9 +68,25 @@ func stateBadge(j fax.Job, l *locale.Locale) badge {
 		return b
 	case fax.Held:
 		if s := j.Stranger; s != nil {
-			return badge{Colour: "warn", Sign: "ask", Text: l.T("Check who answered"), Head: l.T("An unexpected fax machine answered. Please check the number."), More: describeUnexpectedStation(s, l), Button: "resume", Label: l.T("Confirm and send")}
+			return badge{
+				Colour: "warn",
+				Sign:   "ask",
+				Text:   l.T("Check who answered"),
+				Head:   l.T("An unexpected fax machine answered. Please check the number."),
+				More:   describeUnexpectedStation(s, l),
+				Button: "resume",
+				Label:  l.T("Confirm and send"),
+			}
 		}
-		return badge{Colour: "warn", Sign: "stop", Text: l.T("On hold"), Head: l.T("This fax is on hold. It will not be sent until someone releases it."), More: l.Message(j.ReasonCode, j.Reason), Button: "resume", Label: l.T("Release and send")}
+		return badge{
+			Colour: "warn",
+			Sign:   "stop",
+			Text:   l.T("On hold"),
+			Head:   l.T("This fax is on hold. It will not be sent until someone releases it."),
+			More:   l.Message(j.ReasonCode, j.Reason),
+			Button: "resume",
+			Label:  l.T("Release and send"),
+		}
 	case fax.Assigned, fax.Dialing:
 		text := l.T("Dialling")
 		if j.Tries > 1 {
@@ -95,7 +111,11 @@ func describeUnexpectedStation(s *fax.Stranger, l *locale.Locale) string {
 		return who
 	}
 	if s.Repeat > 0 {
-		return l.Join(who, l.T("Another machine has already received %d page.|Another machine has already received %d pages.", s.Repeat), l.T("Nothing was sent to the new machine; if you accept it, all pages are sent to it."))
+		return l.Join(
+			who,
+			l.T("Another machine has already received %d page.|Another machine has already received %d pages.", s.Repeat),
+			l.T("Nothing was sent to the new machine; if you accept it, all pages are sent to it."),
+		)
 	}
 	known := s.Known[0]
 	for _, name := range s.Known[1:] {
@@ -196,7 +216,10 @@ func failedBadge(j fax.Job, l *locale.Locale) badge {
 	}
 	if pages := rejectedPages(j, l); pages != "" && code != status.MayHaveArrived && code != status.Unseen {
 		b.Text, b.Head = l.T("Rejected: %s", pages), l.T("The receiving machine rejected %s.", pages)
-		b.More = l.Join(l.T("The machine confirmed %d of %d page.|The machine confirmed %d of %d pages.", j.Confirmed, j.Fax.Pages), l.T("Some machines print the pages that they reject: ask the recipient before you send them again."))
+		b.More = l.Join(
+			l.T("The machine confirmed %d of %d page.|The machine confirmed %d of %d pages.", j.Confirmed, j.Fax.Pages),
+			l.T("Some machines print the pages that they reject: ask the recipient before you send them again."),
+		)
 		b.Label = l.T("Send the missing pages")
 	} else if len(j.Rejected) > 0 && left > 0 {
 		b.Label = l.T("Send the missing pages")

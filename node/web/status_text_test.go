@@ -35,9 +35,19 @@ func TestStatusText(t *testing.T) {
 		{fax.Job{State: fax.Undone, Fax: five, Last: ended(status.NoAnswer, 11, 1), Tries: 6}, "Nobody answered", "Not sent: nobody answered.", "Try again"},
 		{fax.Job{State: fax.Undone, Fax: five, Confirmed: 2, Last: ended(status.Disconnected, 9, 44)}, "Interrupted after 2 of 5 pages", "Only 2 of 5 pages arrived.", "Send pages 3 to 5"},
 		{fax.Job{State: fax.Undone, Fax: five, Last: ended(status.Unseen, 9, 44)}, "Delivery unconfirmed", "Delivery is unconfirmed. Ask the recipient before you send it again.", "Send again"},
-		{fax.Job{State: fax.Undone, Fax: five, Confirmed: 4, Last: ended(status.MayHaveArrived, 9, 44)}, "Delivery unconfirmed", "Delivery is unconfirmed. Ask the recipient before you send it again.", "Send again"},
+		{
+			fax.Job{State: fax.Undone, Fax: five, Confirmed: 4, Last: ended(status.MayHaveArrived, 9, 44)},
+			"Delivery unconfirmed",
+			"Delivery is unconfirmed. Ask the recipient before you send it again.",
+			"Send again",
+		},
 		{fax.Job{State: fax.Undone, Reason: "the file needs a password"}, "Conversion failed", "Not sent: the file could not be converted to fax pages.", "Try again"},
-		{fax.Job{State: fax.Held, Fax: five, Stranger: &fax.Stranger{Name: "COPY SHOP", Known: []string{"WARD 3"}}}, "Check who answered", "An unexpected fax machine answered. Please check the number.", "Confirm and send"},
+		{
+			fax.Job{State: fax.Held, Fax: five, Stranger: &fax.Stranger{Name: "COPY SHOP", Known: []string{"WARD 3"}}},
+			"Check who answered",
+			"An unexpected fax machine answered. Please check the number.",
+			"Confirm and send",
+		},
 		{fax.Job{State: fax.Held, Fax: five}, "On hold", "This fax is on hold. It will not be sent until someone releases it.", "Release and send"},
 	} {
 		if l := jobBadge(c.job, english(now)); l.Text != c.text || l.Head != c.head || l.Label != c.button {

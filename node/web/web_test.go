@@ -224,7 +224,9 @@ func TestSignIn(t *testing.T) {
 	if w := b.get("/fax/in1/1.png"); w.Code == http.StatusOK {
 		t.Error("a stranger sees a page")
 	}
-	if w := b.post("/sign-in", url.Values{"name": {hostile}, "password": {"wrong"}}); w.Code != http.StatusUnauthorized || !strings.Contains(w.Body.String(), "Incorrect name or password") || strings.Contains(w.Body.String(), hostile) {
+	if w := b.post("/sign-in", url.Values{"name": {hostile}, "password": {"wrong"}}); w.Code != http.StatusUnauthorized ||
+		!strings.Contains(w.Body.String(), "Incorrect name or password") ||
+		strings.Contains(w.Body.String(), hostile) {
 		t.Errorf("a wrong password: %d\n%s", w.Code, w.Body)
 	}
 	b.signIn()
@@ -291,7 +293,13 @@ func TestDrawer(t *testing.T) {
 func TestPageImages(t *testing.T) {
 	b, _ := open(t)
 	b.signIn()
-	for path, kind := range map[string]string{"/fax/in1/1.png": "image/png", "/fax/in1/1-small.png": "image/png", "/fax/in1/top.png": "image/png", "/fax/in1/fax.pdf": "application/pdf", "/fax/in1/fax.tif": "image/tiff"} {
+	for path, kind := range map[string]string{
+		"/fax/in1/1.png":       "image/png",
+		"/fax/in1/1-small.png": "image/png",
+		"/fax/in1/top.png":     "image/png",
+		"/fax/in1/fax.pdf":     "application/pdf",
+		"/fax/in1/fax.tif":     "image/tiff",
+	} {
 		w := b.get(path)
 		if w.Code != http.StatusOK || w.Header().Get("Content-Type") != kind || w.Body.Len() < 100 || w.Header().Get("Cache-Control") != "no-store" {
 			t.Errorf("%s: %d, %s, %d bytes", path, w.Code, w.Header().Get("Content-Type"), w.Body.Len())
@@ -310,7 +318,10 @@ func TestPageImages(t *testing.T) {
 func TestFaxActions(t *testing.T) {
 	b, o := open(t)
 	b.signIn()
-	if w := b.post("/fax/in1/comment", url.Values{"text": {" the ward knows "}, "to": {"/received/in1"}}); w.Header().Get("Location") != "/received/in1" || len(o.said) != 1 || o.said[0].Text != "the ward knows" {
+	if w := b.post("/fax/in1/comment", url.Values{
+		"text": {" the ward knows "},
+		"to":   {"/received/in1"},
+	}); w.Header().Get("Location") != "/received/in1" || len(o.said) != 1 || o.said[0].Text != "the ward knows" {
 		t.Errorf("%d, %+v", w.Code, o.said)
 	}
 	if w := b.post("/fax/in1/forward", url.Values{"who": {"+45 33 12 34 56"}}); w.Code != http.StatusSeeOther || len(o.ordered) != 1 || o.ordered[0].Number != "+45 33 12 34 56" {
@@ -350,7 +361,16 @@ func TestSend(t *testing.T) {
 		r.Header.Set("Content-Type", w.FormDataContentType())
 		return b.do(r)
 	}
-	if w := send([][2]string{{"to", "0301; 0302"}, {"to", "03 01"}, {"cover", "on"}, {"subject", "Referral"}, {"when", "later"}, {"day", "2027-01-02"}, {"hour", "08:00"}, {"zone", "60"}}, "Dear"); w.Code != http.StatusSeeOther {
+	if w := send([][2]string{
+		{"to", "0301; 0302"},
+		{"to", "03 01"},
+		{"cover", "on"},
+		{"subject", "Referral"},
+		{"when", "later"},
+		{"day", "2027-01-02"},
+		{"hour", "08:00"},
+		{"zone", "60"},
+	}, "Dear"); w.Code != http.StatusSeeOther {
 		t.Fatalf("%d\n%s", w.Code, w.Body)
 	}
 	if len(o.ordered) != 2 || !slices.Equal(o.files, []string{"Dear"}) {
@@ -524,8 +544,12 @@ func TestAdministration(t *testing.T) {
 	o.rights = fax.MayAdminister
 	b.signIn()
 	for path, want := range map[string]string{
-		"/admin": "Fax not assigned", "/admin/dialling": "+45*", "/admin/dialling?number=%2B45+33": "south dials 004533123456 on LINE1", "/admin/dialling?number=112": "Blocked.", "/admin/dialling?number=x": "That is no number.",
-		"/admin/activity": "before=8",
+		"/admin":                          "Fax not assigned",
+		"/admin/dialling":                 "+45*",
+		"/admin/dialling?number=%2B45+33": "south dials 004533123456 on LINE1",
+		"/admin/dialling?number=112":      "Blocked.",
+		"/admin/dialling?number=x":        "That is no number.",
+		"/admin/activity":                 "before=8",
 	} {
 		if w := b.get(path); w.Code != http.StatusOK || !strings.Contains(html.UnescapeString(w.Body.String()), want) || strings.Contains(w.Body.String(), hostile) {
 			t.Errorf("%s: %d, without %q:\n%s", path, w.Code, want, w.Body)

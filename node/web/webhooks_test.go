@@ -52,7 +52,10 @@ func TestWebhooks(t *testing.T) {
 	if left := must(c.admin.Destinations(ctx))(t); len(left) != 1 || left[0].Name != markupName {
 		t.Errorf("after the removal: %+v", left)
 	}
-	if w := b.post("/admin/webhooks/add", fields("name=x/y&address=http://a.example/&event=sent")); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), `value="http://a.example/"`) || strings.Contains(w.Body.String(), "whsec") {
+	w = b.post("/admin/webhooks/add", fields("name=x/y&address=http://a.example/&event=sent"))
+	if w.Code != http.StatusUnprocessableEntity ||
+		!strings.Contains(w.Body.String(), `value="http://a.example/"`) ||
+		strings.Contains(w.Body.String(), "whsec") {
 		t.Errorf("a refused webhook: %d\n%s", w.Code, w.Body)
 	}
 }

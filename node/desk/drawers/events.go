@@ -68,7 +68,9 @@ func (d Drawers) checkCursor(ctx context.Context, account string, cursor uint64)
 	case err != nil:
 		return err
 	case cursor > last:
-		return fax.Errorf(fax.Gone, "the event cursor %d is beyond the account's last event (%d), perhaps because a backup was restored; list the faxes to catch up, then request events without a cursor", cursor, last)
+		return fax.Errorf(fax.Gone, "the event cursor %d is beyond the account's last event (%d), "+
+			"perhaps because a backup was restored; list the faxes to catch up, then request events without a cursor",
+			cursor, last)
 	case last-cursor > ledger.EventsKept:
 		// Event numbers leap after a restore, so the cursor's successor may still be stored.
 		if oldest, err := d.Ledger.Events(account, 0, 1); err != nil || len(oldest) > 0 && oldest[0].Seq <= cursor+1 {

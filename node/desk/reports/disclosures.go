@@ -59,7 +59,14 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 		return report, err
 	}
 	report.Rows = resets.Insert(report.Rows)
-	r.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: r.Node, What: "report-disclosures", Object: q.Account, Detail: strings.TrimSpace(q.Number + " " + strings.Join(q.Faxes[:min(len(q.Faxes), maxNoted)], " "))})
+	r.Note(fax.Activity{
+		At:     access.Now(),
+		Who:    a.By(),
+		Node:   r.Node,
+		What:   "report-disclosures",
+		Object: q.Account,
+		Detail: strings.TrimSpace(q.Number + " " + strings.Join(q.Faxes[:min(len(q.Faxes), maxNoted)], " ")),
+	})
 	return r.annotate(report, q)
 }
 

@@ -121,7 +121,10 @@ func (r Rules) TestDestination(ctx context.Context, name string) (id string, err
 				return fax.Errorf(fax.Conflict,
 					"the webhook %s is suspended, because the application %s is blocked; unblock it and create a new token", d.Name, d.By)
 			}
-			return fax.Errorf(fax.Conflict, "the webhook %s is suspended, because the account %s is disabled, removed or no administrator; hand it over by offboarding that account, or remove it", orphans[i].Name, orphans[i].By)
+			return fax.Errorf(fax.Conflict, "the webhook %s is suspended, "+
+				"because the account %s is disabled, removed or no administrator; "+
+				"hand it over by offboarding that account, or remove it",
+				orphans[i].Name, orphans[i].By)
 		}
 		return err
 	}, func(by string, at fax.Millis) ledger.Command {

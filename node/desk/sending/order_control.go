@@ -71,7 +71,9 @@ func (s Sending) directEach(ctx context.Context, orderID string, commandFor func
 func (s Sending) resendOrder(ctx context.Context, r *request, orderID string) (fax.Job, error) {
 	a, o := r.account, r.Order
 	if o.Number != "" {
-		return fax.Job{}, fax.Errorf(fax.Invalid, "order %s is a group of faxes to several numbers; to send its document to another number, give the id of one fax, such as %s", orderID, fax.JobID(orderID, 0))
+		return fax.Job{}, fax.Errorf(fax.Invalid, "order %s is a group of faxes to several numbers; "+
+			"to send its document to another number, give the id of one fax, such as %s",
+			orderID, fax.JobID(orderID, 0))
 	}
 	jobs, err := s.Ledger.OrderJobs(orderID, "")
 	if err != nil {

@@ -71,7 +71,10 @@ func (s Sending) stopUndialled(ctx context.Context, j fax.Job) (err error) {
 			return err
 		}
 		if nodes := s.otherSenders(j); len(nodes) > 0 {
-			return fax.Errorf(fax.Conflict, "this fax may still go out: it was first submitted to the server %s, which cannot be reached. It is on hold under Pending, and moves to Sent if that server has sent it", strings.Join(nodes, ", "))
+			return fax.Errorf(fax.Conflict,
+				"this fax may still go out: it was first submitted to the server %s, which cannot be reached. "+
+					"It is on hold under Pending, and moves to Sent if that server has sent it",
+				strings.Join(nodes, ", "))
 		}
 	}
 	j, err = stop(fax.Cancelled)

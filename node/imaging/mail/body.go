@@ -152,14 +152,18 @@ func (r *reader) renderHTML(page string) string {
 		r.fail(ErrLimit)
 	}
 	if out.Missing > 0 {
-		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total%s); to send them, print the e-mail to a PDF file", out.Missing, illustration))
+		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, "+
+			"so the fax shows placeholders (%d in total%s); to send them, print the e-mail to a PDF file",
+			out.Missing, illustration))
 		remains := isNote || strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), func(c rune) bool { return unicode.In(c, unicode.Letter, unicode.Digit) })
 		if out.Objects > 0 || illustration != "" || !remains {
 			r.lose(&r.TextLoss, warning)
 		}
 	}
 	if out.Unapplied {
-		r.lose(&r.TextLoss, r.warn("the e-mail's style sheet may add text or apply strikethrough, superscript or subscript, which the fax does not show; check the preview, or print the e-mail to a PDF file"))
+		r.lose(&r.TextLoss, r.warn(
+			"the e-mail's style sheet may add text or apply strikethrough, superscript or subscript, "+
+				"which the fax does not show; check the preview, or print the e-mail to a PDF file"))
 	}
 	if out.Coloured {
 		r.warn("a table in the e-mail has coloured cells, and the fax names only red, orange, yellow and green; if others matter, print the e-mail to a PDF file")

@@ -59,9 +59,19 @@ var winmail = func() string {
 func TestRead(t *testing.T) {
 	const mixed = "Subject: s\nContent-Type: multipart/mixed; boundary=\"x=y\"\n\nfor old programs\n"
 	for _, c := range []struct{ name, raw, want string }{
-		{"plain", "Received: by a\nFrom: =?utf-8?q?J=C3=B6rg?= <j@example.org>\nTo: a@example.org,\n\tb@example.org\nSubject: =?iso-8859-1?B?/GJlcg==?=\n\nHello\n", "From=Jörg <j@example.org>\nTo=a@example.org, b@example.org\nSubject=über\nHello"},
+		{
+			"plain",
+			"Received: by a\nFrom: =?utf-8?q?J=C3=B6rg?= <j@example.org>\n" +
+				"To: a@example.org,\n\tb@example.org\nSubject: =?iso-8859-1?B?/GJlcg==?=\n\nHello\n",
+			"From=Jörg <j@example.org>\nTo=a@example.org, b@example.org\nSubject=über\nHello",
+		},
 		{"ends of lines of Windows", "Subject: a\r\nMime-Version: 1.0\r\n\r\none\r\ntwo\r\n", "Subject=a\none\ntwo"},
-		{"quoted-printable", "Content-Type: text/plain; charset=windows-1251\nContent-Transfer-Encoding: quoted-printable\n\n=CF=F0=E8=E2=E5=F2, soft=\n ly, 1 =3D 1, =zz\nend", "Привет, soft ly, 1 = 1, =zz\nend"},
+		{
+			"quoted-printable",
+			"Content-Type: text/plain; charset=windows-1251\nContent-Transfer-Encoding: quoted-printable\n\n" +
+				"=CF=F0=E8=E2=E5=F2, soft=\n ly, 1 =3D 1, =zz\nend",
+			"Привет, soft ly, 1 = 1, =zz\nend",
+		},
 		{"base64", "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: BASE64\n\nxbzDs8WC\ndHk=\n", "żółty"},
 		{"a code that is not said", "Subject: M\xfcller\n\nGr\xfc\xdfe aus M\xfcnchen\n", "Subject=Müller\nGrüße aus München"},
 		{"ASCII that is none", "Content-Type: text/plain; charset=us-ascii\n\n\xcf\xf0\xe8\xe2\xe5\xf2 \xe8\xe7 \xea\xeb\xe8\xed\xe8\xea\xe8", "Привет из клиники"},
@@ -72,12 +82,36 @@ func TestRead(t *testing.T) {
 		{"closing delimiter in the text", mixed + "--x=y\n\none\n--x=y--\nDose: 5\n--x=y--\nepilogue", "Subject=s\none\n\nDose: 5"},
 		{"saved as UTF-16", "\xff\xfeT\x00o\x00:\x00a\x00\n\x00\n\x00\xe4\x00", "To=a\nä"},
 		{"from a mailbox", "From - Tue Dec 22 10:00:00 2026\nSubject: a\n\ntext", "Subject=a\ntext"},
-		{"attached", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: application/pdf; name=\"a.pdf\"\nContent-Transfer-Encoding: base64\nContent-Disposition: attachment; filename*=utf-8''%C3%A4.pdf\n\nJVBERg==\n--x=y--\nafter", "Subject=s\nSee there.\n[ä.pdf \"%PDF\"]"},
+		{
+			"attached",
+			mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: application/pdf; name=\"a.pdf\"\n" +
+				"Content-Transfer-Encoding: base64\n" +
+				"Content-Disposition: attachment; filename*=utf-8''%C3%A4.pdf\n\n" +
+				"JVBERg==\n--x=y--\nafter",
+			"Subject=s\nSee there.\n[ä.pdf \"%PDF\"]",
+		},
 		{"cut off", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: image/png\n\nPNG", "Subject=s\nSee there.\n[file \"PNG\"]"},
-		{"a mail in a mail, a card, a signature", mixed + "--x=y\nContent-Type: message/rfc822\n\nSubject: in\n\nx\n--x=y\nContent-Type: text/vcard; name=me.vcf\n\nBEGIN:VCARD\nEND:VCARD\n--x=y\nContent-Type: application/pgp-signature\n\nS\n--x=y--", "Subject=s\n\n[in \"Subject: in\\n\\nx\" message]"},
+		{
+			"a mail in a mail, a card, a signature",
+			mixed + "--x=y\nContent-Type: message/rfc822\n\nSubject: in\n\nx\n" +
+				"--x=y\nContent-Type: text/vcard; name=me.vcf\n\nBEGIN:VCARD\nEND:VCARD\n" +
+				"--x=y\nContent-Type: application/pgp-signature\n\nS\n--x=y--",
+			"Subject=s\n\n[in \"Subject: in\\n\\nx\" message]",
+		},
 		{"two forms, of which one is enough", "Content-Type: multipart/alternative; boundary=b\n\n--b\n\nDear Ann\n--b\nContent-Type: text/html\n\n<p>Dear <b>Ann</b>\n--b--", "Dear Ann"},
-		{"a text that says nothing", "Content-Type: multipart/alternative; boundary=b\n\n--b\n\nsee HTML\n--b\nContent-Type: text/html\n\n<p>Dear Ann, the contract ends in May.\n--b--", "Dear Ann, the contract ends in May."},
-		{"a picture in the text", "Content-Type: multipart/related; boundary=b\n\n--b\nContent-Type: text/html\n\n<img src='cid:a'>Hello\n--b\nContent-Type: image/png\nContent-ID: <a>\n\nPNG\n--b--", "[image\u00a01] Hello\n[file \"PNG\" inline]"},
+		{
+			"a text that says nothing",
+			"Content-Type: multipart/alternative; boundary=b\n\n--b\n\nsee HTML\n" +
+				"--b\nContent-Type: text/html\n\n<p>Dear Ann, the contract ends in May.\n--b--",
+			"Dear Ann, the contract ends in May.",
+		},
+		{
+			"a picture in the text",
+			"Content-Type: multipart/related; boundary=b\n\n" +
+				"--b\nContent-Type: text/html\n\n<img src='cid:a'>Hello\n" +
+				"--b\nContent-Type: image/png\nContent-ID: <a>\n\nPNG\n--b--",
+			"[image\u00a01] Hello\n[file \"PNG\" inline]",
+		},
 		{"encrypted", "Content-Type: multipart/encrypted; boundary=b\n\n--b\n\nx\n--b--", "sealed"},
 		{"unquoted boundary", "Content-Type: multipart/mixed; boundary==_a:b/c\n\n--=_a:b/c\n\nx\n--=_a:b/c--", "x"},
 		{"unindented boundary", "Content-Type: multipart/mixed;\nboundary=\"b\"\nSubject: s\n\n--b\n\nx\n--b--", "Subject=s\nx"},

@@ -21,7 +21,9 @@ var (
 	storedFormula = regexp.MustCompile(`(?:t="str">)?<f(?: [^<>]*)?(?:/>|>[^<]*</f>)<v(?:/>|(?: [^<>/]*)?>[^<]*<)`)
 	// newFormula matches a formula with a function that LibreOffice may lack, and captures the beginning of its stored
 	// value. Programs that cannot calculate store nothing or 0.
-	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
+	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*` +
+		`_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)` +
+		`[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
 	// bareResult matches the text result of a removed formula, whose line breaks LibreOffice would ignore.
 	bareResult = regexp.MustCompile(`t="str"([^<>]*)><v(?: [^<>/]*)?>([^<]+)</v>`)
 	// pageHeader matches the page headers and footers of a sheet.

@@ -122,7 +122,11 @@ func (o office) missing(program string) bool {
 // is missing.
 func (o office) explain(program string, err error) error {
 	if errors.Is(err, ErrProgram) && o.missing(program) {
-		return programError{fmt.Errorf("%w: LibreOffice on this server has no %s, the component that converts %s; an administrator can install it, or save the document as PDF", ErrUnsupported, o.component.name, o.component.handles)}
+		return programError{
+			fmt.Errorf("%w: LibreOffice on this server has no %s, the component that converts %s; "+
+				"an administrator can install it, or save the document as PDF",
+				ErrUnsupported, o.component.name, o.component.handles),
+		}
 	}
 	return err
 }

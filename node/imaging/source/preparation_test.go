@@ -112,7 +112,9 @@ func TestModernizePictures(t *testing.T) {
 		return `<w:pict><v:shape id="a" style="width:2in;height:10pt` + style + `"><v:imagedata r:id="rId7"` + crop + `/><o:signatureline/></v:shape></w:pict>`
 	}
 	const floating = `<wp:anchor />`
-	if got := modernizePictures([]byte(floating + picture("", ` croptop="16384f"`))); !bytes.Contains(got, []byte(`cx="1828800" cy="127000"`)) || !bytes.Contains(got, []byte(`r:embed="rId7"/><srcRect t="25000"`)) {
+	got := modernizePictures([]byte(floating + picture("", ` croptop="16384f"`)))
+	if !bytes.Contains(got, []byte(`cx="1828800" cy="127000"`)) ||
+		!bytes.Contains(got, []byte(`r:embed="rId7"/><srcRect t="25000"`)) {
 		t.Errorf("a signature line became %s", got)
 	}
 	if got, _ := prepareWord([]byte(`<w:rPr><w:vanish/></w:rPr>` + picture("", ""))); bytes.Contains(got, []byte("rId7")) {

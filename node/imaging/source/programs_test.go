@@ -86,7 +86,11 @@ func TestPrintJob(t *testing.T) {
 func TestPrograms(t *testing.T) {
 	gs := needs(t, "gs")
 	office := filepath.Join(t.TempDir(), "soffice") // a fake that accepts LibreOffice's arguments
-	script := "#!/bin/sh\nfor last; do :; done\nwhile [ \"$1\" != --outdir ]; do shift; done\n[ -z \"$HOME_OF_THE_NODE\" ] && exec " + gs + " -q -dSAFER -dBATCH -dNOPAUSE -sDEVICE=pdfwrite -o \"$2/document.pdf\" -c '<</PageSize [300 400]>> setpagedevice 0 200 150 200 rectfill showpage'\n"
+	script := "#!/bin/sh\n" +
+		"for last; do :; done\n" +
+		"while [ \"$1\" != --outdir ]; do shift; done\n" +
+		"[ -z \"$HOME_OF_THE_NODE\" ] && exec " + gs + " -q -dSAFER -dBATCH -dNOPAUSE -sDEVICE=pdfwrite " +
+		"-o \"$2/document.pdf\" -c '<</PageSize [300 400]>> setpagedevice 0 200 150 200 rectfill showpage'\n"
 	if err := os.WriteFile(office, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}

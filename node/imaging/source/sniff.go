@@ -50,7 +50,10 @@ var signatures = []signature{
 
 // markupStart matches the start of an SVG drawing or of an HTML page or fragment, also in the
 // envelope of a filing with the SEC.
-var markupStart = regexp.MustCompile(`(?is)^(?:<\?xml[^>]*>\s*|<!--.*?-->\s*|<!doctype\s*>\s*|<document>\s*<type>.*?<text>\s*)*<(?:!doctype\s+)?(?:(?:(svg)|html|head|meta|title|style|body|table|div|center)\b|(?:p|h[1-6]|link|script|section|header|nav|main|article|form|fieldset|t[rd]|t(?:head|body)|[ou]l|[bh]r)[\s/>]|` +
+var markupStart = regexp.MustCompile(`(?is)^` +
+	`(?:<\?xml[^>]*>\s*|<!--.*?-->\s*|<!doctype\s*>\s*|<document>\s*<type>.*?<text>\s*)*` +
+	`<(?:!doctype\s+)?(?:(?:(svg)|html|head|meta|title|style|body|table|div|center)\b|` +
+	`(?:p|h[1-6]|link|script|section|header|nav|main|article|form|fieldset|t[rd]|t(?:head|body)|[ou]l|[bh]r)[\s/>]|` +
 	`(?:img|a|font|span|button|input|label|iframe|base)\s+[\w-]+=)`)
 
 // Sniff detects a document's format from head, the file's first bytes (at most the constant

@@ -44,7 +44,18 @@ var (
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
 	edited = part
-	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, inlineLongTables, levelChinese, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
+	for _, edit := range []func([]byte) []byte{
+		unwrapControls,
+		limitTabs,
+		inlineLongTables,
+		levelChinese,
+		markSymbols,
+		replaceMissingSymbols,
+		tintMarkers,
+		tintCells,
+		modernizePictures,
+		dropHiddenDrawings,
+	} {
 		edited = edit(edited)
 	}
 	return edited, frozen || !bytes.Equal(edited, part)

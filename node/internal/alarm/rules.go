@@ -17,7 +17,9 @@ const maxRulesNamed = 3
 func RuleFaults(orphans map[string][]string) (faults []Condition) {
 	for _, account := range slices.Sorted(maps.Keys(orphans)) {
 		faults = append(faults, Condition{fax.AlarmRule, account, fmt.Sprintf(
-			"the account %s is disabled or removed, but still has routing rules that mail or forward faxes: %s; check their receivers, then remove each rule or save it again under another account", account, someOf(orphans[account]))})
+			"the account %s is disabled or removed, but still has routing rules that mail or forward faxes: %s; "+
+				"check their receivers, then remove each rule or save it again under another account",
+			account, someOf(orphans[account]))})
 	}
 	return faults
 }

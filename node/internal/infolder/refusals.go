@@ -53,7 +53,9 @@ func (p poll) notify(ctx context.Context, entry, name string, outcome *result) e
 	}
 	text := fmt.Sprintf("The file %.100q was refused: %.600s\n\nIt is in %s. Correct it and put it into the folder again.", name, outcome.Reason, filepath.Join(p.Dir, failedDir))
 	if outcome.Outcome == changedOutcome {
-		text = fmt.Sprintf("The file %.100q changed after it was taken, so fax %s may lack pages.\n\nIt is in %s. Check it and put it into the folder again.", name, outcome.Fax, filepath.Join(p.Dir, failedDir))
+		text = fmt.Sprintf("The file %.100q changed after it was taken, so fax %s may lack pages.\n\n"+
+			"It is in %s. Check it and put it into the folder again.",
+			name, outcome.Fax, filepath.Join(p.Dir, failedDir))
 	}
 	if len(r.notified) == maxNotices-1 {
 		text += " Many files are being refused; further ones within this hour are not mailed."

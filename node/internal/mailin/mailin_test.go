@@ -216,7 +216,20 @@ func TestContent(t *testing.T) {
 		{"address of a file alone", "\nhttps://1drv.ms/b/s1", false, "only a link"},
 		{"address in a signature", multipart("mixed", "\nMap: https://1drv.ms/b/s1", pdf), true, "a.pdf"},
 		{"icon", multipart("mixed", "Content-Type: text/html\n\n<svg height=20></svg>", pdf), false, "cover:[object not included] a.pdf"},
-		{"empty logo", multipart("mixed", multipart("related", "Content-Type: text/html\n\nHi<img src=cid:e>", "Content-Type: image/png\nContent-ID: <e>\n\n"), pdf), false, "cover:Hi [image not included] a.pdf"},
+		{
+			"empty logo",
+			multipart(
+				"mixed",
+				multipart(
+					"related",
+					"Content-Type: text/html\n\nHi<img src=cid:e>",
+					"Content-Type: image/png\nContent-ID: <e>\n\n",
+				),
+				pdf,
+			),
+			false,
+			"cover:Hi [image not included] a.pdf",
+		},
 		{"ordinary link", "Content-Type: text/html\n\nSee <a href=https://example.com/hours>Our hours</a>", true, "text of the mail"},
 		{"shared file under its title", "Content-Type: text/html\n\n<a href=https://drive.google.com/file/d/1/view>The results</a>", false, "only a link"},
 		{"scan in progress", multipart("mixed", "\nHello", file("Safe Attachments Scan In Progress", "message/rfc822", "Subject: a\n\nb")), false, "placeholder"},

@@ -24,7 +24,9 @@ import (
 
 // signatures have the markup of mail programs. %[1]s is a greeting, %[2]d and %[3]d the size of a banner.
 var signatures = map[string]string{
-	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><a href="https://example.com/"><img width=%[2]d height=%[3]d src="cid:banner"></a><td><p class=MsoNormal>Eva Berg<br><font face=Webdings>&#xF050;</font>North Clinic &#xE123; <img src="cid:ornament"></table>` +
+	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><a href="https://example.com/">` +
+		`<img width=%[2]d height=%[3]d src="cid:banner"></a><td><p class=MsoNormal>Eva Berg<br>` +
+		`<font face=Webdings>&#xF050;</font>North Clinic &#xE123; <img src="cid:ornament"></table>` +
 		`<p class=MsoNormal><a href="https://example.sharepoint.com/sites/clinic">Intranet</a>` +
 		`<a href="https://example.sharepoint.com/:b:/g/E1"><img src="https://example.com/map.png">Directions</a><p style="font-size:7pt">This message is for its addressee alone.`,
 	"Gmail": `<div dir=ltr>%[1]s<br>-- <div class=gmail_signature>Eva Berg<br><img src="https://example.com/logo" alt="North Clinic">` +

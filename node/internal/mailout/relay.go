@@ -147,7 +147,9 @@ func transmit(c *smtp.Client, m Message) (reply string, err error) {
 // Microsoft, which keeps a copy of each mail there and may be full.
 var (
 	senderCodes = []smtp.EnhancedCode{{5, 4, 5}, {5, 1, 8}, {5, 1, 90}}
-	senderText  = regexp.MustCompile(`(?i)STOREDRV\.(Client)?Submi|SubmissionQuotaExceeded|sender('s)? (mailbox|account|verif|address rejected)|SendAsDenied|OutboundSpam|(sending|daily|hourly|relay|rate) (\w+ )?(limit|quota)`)
+	senderText  = regexp.MustCompile(`(?i)STOREDRV\.(Client)?Submi|SubmissionQuotaExceeded|` +
+		`sender('s)? (mailbox|account|verif|address rejected)|SendAsDenied|OutboundSpam|` +
+		`(sending|daily|hourly|relay|rate) (\w+ )?(limit|quota)`)
 	// clientText matches the refusals of this machine by servers that send no enhanced code, such as Exim.
 	clientText = regexp.MustCompile(`(?i)relay(ing)? (access )?(is )?(denied|not permitted|not allowed|prohibited)|(unable|not permitted|not allowed) to relay|client host|rcpthosts`)
 	// mailText matches the submission faults that concern one mail, which must not hold up the others.

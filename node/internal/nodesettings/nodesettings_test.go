@@ -136,7 +136,16 @@ func (f *fixture) expect(node, want string) (ignored []string) {
 
 func TestEffectiveSettings(t *testing.T) {
 	for _, c := range []struct{ name, stored, local, want, ignored string }{
-		{"narrowest scope", "header.name=all HEADER.LANGUAGE=fr MUNICH: HEADER.NAME=site HEADER.LANGUAGE=de south: HEADER.NAME=node Berlin: HEADER.ON=off", "", "HEADER.NAME=node HEADER.LANGUAGE=de HEADER.ON=1", ""},
+		{
+			"narrowest scope",
+			"header.name=all HEADER.LANGUAGE=fr " +
+				"MUNICH: HEADER.NAME=site HEADER.LANGUAGE=de " +
+				"south: HEADER.NAME=node " +
+				"Berlin: HEADER.ON=off",
+			"",
+			"HEADER.NAME=node HEADER.LANGUAGE=de HEADER.ON=1",
+			"",
+		},
 		{"the file wins", "south: HEADER.NAME=node HEADER.ON=no", "HEADER.NAME=", "HEADER.NAME= HEADER.ON=0", ""},
 		{"a site abroad", "TELEPHONE.COUNTRY=de TELEPHONE.TRUNKPREFIX=0 Munich: TELEPHONE.AREA=89 south: TELEPHONE.COUNTRY=AT", "", "TELEPHONE.COUNTRY=AT TELEPHONE.AREA= TELEPHONE.TRUNKPREFIX=", ""},
 		{"a site abroad with an area", "TELEPHONE.COUNTRY=de Berlin: TELEPHONE.AREA=30 Munich: TELEPHONE.COUNTRY=AT TELEPHONE.AREA=1", "", "TELEPHONE.AREA=1", ""},

@@ -32,7 +32,9 @@ func (c *Comparison) Problem() string {
 	if c == nil || c.Unknown == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the bucket has %d objects that this cluster does not know, such as %q; bring back any removed server first, then move them out of its folder, or run faxmeshd missing --delete-unknown", c.Unknown, c.Names[0])
+	return fmt.Sprintf("the bucket has %d objects that this cluster does not know, such as %q; "+
+		"bring back any removed server first, then move them out of its folder, or run faxmeshd missing --delete-unknown",
+		c.Unknown, c.Names[0])
 }
 
 // comparer compares on the leader: daily, and more often while an alarm waits to end.

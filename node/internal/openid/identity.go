@@ -115,7 +115,9 @@ func (cfg Config) identity(subject string, all claims) (Identity, error) {
 	case who.Login == "" && cfg.NameClaim == "email":
 		return Identity{}, refusal(StepClaims, "the provider sent no verified mail address; an administrator must have it send email_verified, or change [OIDC] NAMECLAIM")
 	case who.Login == "":
-		return Identity{}, refusal(StepClaims, "there is no claim %q with a login name, only %.300q; an administrator must check [OIDC] NAMECLAIM and SCOPES", cfg.NameClaim, strings.Join(slices.Sorted(maps.Keys(all)), " "))
+		return Identity{}, refusal(StepClaims, "there is no claim %q with a login name, only %.300q; "+
+			"an administrator must check [OIDC] NAMECLAIM and SCOPES",
+			cfg.NameClaim, strings.Join(slices.Sorted(maps.Keys(all)), " "))
 	case lacking, tooMany(cfg.GroupsClaim):
 		return Identity{}, refusal(StepClaims, "%.80q is in too many groups for a token; an administrator must limit the claim %q to the groups of this application", who.Login, cfg.GroupsClaim)
 	}

@@ -23,13 +23,32 @@ func TestProviders(t *testing.T) {
 			`{"ver":"2.0","name":"Jo Smith","preferred_username":"jo@example.org","email":"j@example.org","xms_edov":true,"roles":["fax"]}`, `{}`, "jo@example.org, Jo Smith, j@example.org, [fax]"},
 		"Entra ID, guest": {Config{NameClaim: "preferred_username", GroupsClaim: "groups"},
 			`{"name":"Jo","preferred_username":"jo@else.example","email":"chief@example.org","xms_edov":false}`, `{"email":"chief@example.org"}`, "jo@else.example, Jo, , []"},
-		"AD FS": {Config{NameClaim: "upn", GroupsClaim: "group", MailClaim: "email"},
-			`{"upn":"jo@example.org","unique_name":"EXAMPLE\\jo","given_name":"Jo","family_name":"Smith","email":"j@example.org","group":"Fax Users"}`, unauthorized, "jo@example.org, Jo Smith, j@example.org, [Fax Users]"},
+		"AD FS": {
+			Config{NameClaim: "upn", GroupsClaim: "group", MailClaim: "email"},
+			`{"upn":"jo@example.org","unique_name":"EXAMPLE\\jo","given_name":"Jo",` +
+				`"family_name":"Smith","email":"j@example.org","group":"Fax Users"}`,
+			unauthorized,
+			"jo@example.org, Jo Smith, j@example.org, [Fax Users]",
+		},
 		"AD FS, no group": {Config{NameClaim: "upn", GroupsClaim: "group", MailClaim: "email"}, `{"upn":"jo@example.org"}`, unauthorized, "jo@example.org, , , []"},
-		"Keycloak": {Config{NameClaim: "preferred_username", GroupsClaim: "realm_access.roles", RequiredClaim: "resource_access.fax.example.roles", RequiredValue: "user"},
-			`{"azp":"fax","name":"Jo Smith","preferred_username":"jo","email":"j@example.org","email_verified":true,"realm_access":{"roles":["a","b"]},"resource_access":{"fax.example":{"roles":["user"]}}}`, `{}`, "jo, Jo Smith, j@example.org, [a b]"},
-		"Okta": {Config{NameClaim: "preferred_username", GroupsClaim: "groups"},
-			`{"ver":1,"name":"Jo Smith","preferred_username":"jo@example.org","email":"j@example.org","groups":["IT"]}`, `{"email":"j@example.org","email_verified":true}`, "jo@example.org, Jo Smith, j@example.org, [IT]"},
+		"Keycloak": {
+			Config{
+				NameClaim:     "preferred_username",
+				GroupsClaim:   "realm_access.roles",
+				RequiredClaim: "resource_access.fax.example.roles",
+				RequiredValue: "user",
+			},
+			`{"azp":"fax","name":"Jo Smith","preferred_username":"jo","email":"j@example.org","email_verified":true,` +
+				`"realm_access":{"roles":["a","b"]},"resource_access":{"fax.example":{"roles":["user"]}}}`,
+			`{}`,
+			"jo, Jo Smith, j@example.org, [a b]",
+		},
+		"Okta": {
+			Config{NameClaim: "preferred_username", GroupsClaim: "groups"},
+			`{"ver":1,"name":"Jo Smith","preferred_username":"jo@example.org","email":"j@example.org","groups":["IT"]}`,
+			`{"email":"j@example.org","email_verified":true}`,
+			"jo@example.org, Jo Smith, j@example.org, [IT]",
+		},
 		"Zitadel": {Config{NameClaim: "preferred_username", GroupsClaim: "urn:zitadel:iam:org:project:roles", RequiredClaim: "urn:zitadel:iam:org:project:roles", RequiredValue: "fax"},
 			`{"preferred_username":"jo"}`, `{"urn:zitadel:iam:org:project:roles":{"fax":{"1":"example.org"},"admins":{"1":"example.org"}}}`, "jo, , , [admins fax]"},
 		"roles as flags": {Config{NameClaim: "upn", GroupsClaim: "roles"}, `{"upn":"jo","roles":{"a":true,"b":false,"c":null,"d":{},"e":"false"}}`, `{}`, "jo, , , [a]"},

@@ -56,7 +56,14 @@ func (r *Reader) load(ctx context.Context, s ledger.Segment) ([]fax.Activity, er
 	entries, err := decode(bytes.NewReader(data), s)
 	if err != nil {
 		from, until := dates(s)
-		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "the archived entries %d to %d of the activity record (%s to %s) are damaged on this node; retry later, or at another node", s.First, s.Last, from, until), err)
+		return nil, fmt.Errorf(
+			"%w (%v)",
+			fax.Errorf(fax.Unavailable,
+				"the archived entries %d to %d of the activity record (%s to %s) are damaged on this node; "+
+					"retry later, or at another node",
+				s.First, s.Last, from, until),
+			err,
+		)
 	}
 	r.recent.Store(&loaded{s.Document.Hash, entries})
 	return entries, nil
@@ -69,9 +76,21 @@ func (r *Reader) fetch(ctx context.Context, s ledger.Segment) ([]byte, error) {
 	from, until := dates(s)
 	data, err := r.read(ctx, s.Document.Hash)
 	if err != nil && r.isLost(s, err) {
-		return nil, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are lost; restore them with faxmeshd missing, or stop before entry %d and continue after entry %d", s.First, s.Last, from, until, s.First, s.Last), errLost)
+		return nil, fmt.Errorf(
+			"%w (%w)",
+			fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are lost; "+
+				"restore them with faxmeshd missing, or stop before entry %d and continue after entry %d",
+				s.First, s.Last, from, until, s.First, s.Last),
+			errLost,
+		)
 	} else if err != nil {
-		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are archived, and no reachable node has an intact copy; retry when all nodes are connected, or continue after entry %d", s.First, s.Last, from, until, s.Last), err)
+		return nil, fmt.Errorf(
+			"%w (%v)",
+			fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are archived, "+
+				"and no reachable node has an intact copy; retry when all nodes are connected, or continue after entry %d",
+				s.First, s.Last, from, until, s.Last),
+			err,
+		)
 	}
 	return data, nil
 }

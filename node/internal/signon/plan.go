@@ -228,7 +228,9 @@ func primaryGroupWarnings(m directory.Membership, people ...directory.Person) (a
 		}
 	}
 	for _, group := range slices.Sorted(maps.Keys(logins)) {
-		all = append(all, fmt.Sprintf("the group %q leaves out people who are in it only through their primary group (%d, such as %s); list them as members of a mapped group", group, len(logins[group]), slices.Min(logins[group])))
+		all = append(all, fmt.Sprintf("the group %q leaves out people who are in it only through their primary group "+
+			"(%d, such as %s); list them as members of a mapped group",
+			group, len(logins[group]), slices.Min(logins[group])))
 	}
 	return all
 }
@@ -279,7 +281,9 @@ func (p *plan) leavers(previous map[string]fax.External) (gone []report, err err
 		return gone, fax.Errorf(fax.NotFound, "the directory returned no people; check [DIRECTORY] SIGNON and the search account's permissions")
 	}
 	if len(missing) > limit(enabled) {
-		return gone, fmt.Errorf("%d of %d accounts are missing from the directory and remain enabled; check the search account's permissions, or raise [DIRECTORY] MAXMISSING if these people have left", len(missing), enabled)
+		return gone, fmt.Errorf("%d of %d accounts are missing from the directory and remain enabled; "+
+			"check the search account's permissions, or raise [DIRECTORY] MAXMISSING if these people have left",
+			len(missing), enabled)
 	}
 	if len(others) > limit(len(previous)) {
 		others = nil

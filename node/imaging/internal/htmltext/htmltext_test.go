@@ -59,12 +59,15 @@ func TestRender(t *testing.T) {
 		"<ol type=I start=5 reversed><li>a<li>b</ol><ul><li>c</ul>":      "V. a\nIV. b\n- c",
 		"<blockquote>old</blockquote>new":                                "> old\nnew",
 
-		"<table><tr><th>Drug<th>AM<th>PM<tr><td><p>A</p><td><td><p>2</p></table>":    "Drug | AM | PM\nA    |    | 2",
-		"<table><tr><td colspan=2>a<td>b<tr><td>1<td>2<td>3</table>":                 "a     | b\n1 | 2 | 3",
-		"<table><tr><td rowspan=2>a<td>1<tr><td>2</table>":                           "a          | 1\n(as above) | 2",
-		"<table><tr><td>a<br>b<td>1<tr><td>c<td>2</table>":                           "a | 1\nb |\n-----\nc | 2",
-		"<table><tr><td><td><table><tr><td>only layout</table></table>":              "only layout",
-		"<table><tr><td>Hb<td>K<tr><td>12345678901234567890<td>12345678901234567890": "Row 1\n  column 1: Hb\n  column 2: K\nRow 2\n  column 1 (Hb): 12345678901234567890\n  column 2 (K): 12345678901234567890",
+		"<table><tr><th>Drug<th>AM<th>PM<tr><td><p>A</p><td><td><p>2</p></table>": "Drug | AM | PM\nA    |    | 2",
+		"<table><tr><td colspan=2>a<td>b<tr><td>1<td>2<td>3</table>":              "a     | b\n1 | 2 | 3",
+		"<table><tr><td rowspan=2>a<td>1<tr><td>2</table>":                        "a          | 1\n(as above) | 2",
+		"<table><tr><td>a<br>b<td>1<tr><td>c<td>2</table>":                        "a | 1\nb |\n-----\nc | 2",
+		"<table><tr><td><td><table><tr><td>only layout</table></table>":           "only layout",
+		"<table><tr><td>Hb<td>K<tr><td>12345678901234567890<td>12345678901234567890": "Row 1\n" +
+			"  column 1: Hb\n  column 2: K\n" +
+			"Row 2\n" +
+			"  column 1 (Hb): 12345678901234567890\n  column 2 (K): 12345678901234567890",
 	} {
 		if got, err := Render(page, Options{Columns: 40}); err != nil || got.Text != want {
 			t.Errorf("%s: %v\n%s\nwant:\n%s", page, err, got.Text, want)

@@ -53,7 +53,13 @@ func TestOOXML(t *testing.T) {
 		{name: "insertion and deleted paragraph mark", main: `<p><rPr><del/></rPr><ins><r><t>a</t></r></ins></p>`},
 		{name: "deletion", main: `<w:del xmlns:w="w"><w:r><w:delText>a</w:delText></w:r></w:del>`, want: []Item{{Kind: Deletion}}},
 		{name: "move in a footnote", reference: `Type="x/footnotes" Target="/xl/other.xml"`, other: `<moveFrom><r/></moveFrom>`, want: []Item{{Kind: Deletion}}},
-		{name: "threaded comment", reference: `Type="x/comments" Target="other.xml"`, other: `<comment><t>[Threaded comment] See https://go.microsoft.com/fwlink/?linkid=870924 Comment: too high</t></comment>`, want: []Item{{Kind: Comment, Name: "too high"}}},
+		{
+			name:      "threaded comment",
+			reference: `Type="x/comments" Target="other.xml"`,
+			other: `<comment><t>[Threaded comment] See https://go.microsoft.com/fwlink/?linkid=870924 ` +
+				`Comment: too high</t></comment>`,
+			want: []Item{{Kind: Comment, Name: "too high"}},
+		},
 		{name: "comment", reference: `Type="x/comments" Target="other.xml"`, other: `<comment><t>too </t><t>high</t></comment>`, want: []Item{{Kind: Comment, Name: "too high"}}},
 		{name: "equation", main: `<oMath/>`, want: []Item{{Kind: Equation}}},
 		{name: "object with a preview", main: `<OLEObject DrawAspect="Content"/>`, reference: `Type="x/oleObject" Target="a.bin"`},
@@ -127,7 +133,8 @@ func TestODF(t *testing.T) {
 		`<table-properties display="false"/>`:                            nil,
 		`<frame><applet/></frame>`:                                       {{Kind: Unknown, Name: "applet"}},
 		`<object><math><annotation>a</annotation></math></object>`:       {{Kind: Equation}},
-		`<style name="h"><table-properties display="false"/></style><spreadsheet><table name="A" style-name="h"/><table name="B"><p>1</p></table><table name="C"/></spreadsheet>`: {{Kind: HiddenSheet, Name: "A"}},
+		`<style name="h"><table-properties display="false"/></style><spreadsheet><table name="A" style-name="h"/>` +
+			`<table name="B"><p>1</p></table><table name="C"/></spreadsheet>`: {{Kind: HiddenSheet, Name: "A"}},
 	} {
 		doc := zipped(t, map[string]string{"content.xml": content})
 		packaged, _ := Package(doc, doc.Size(), converter)

@@ -159,7 +159,9 @@ func (o *office) letters(text string) {
 }
 
 // codedFont matches the names of common fonts from before Unicode, for South Asian scripts and Vietnamese, and of bar code fonts.
-var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomationS?H?C|^EAN-?13)`)
+var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|` +
+	`^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|` +
+	`(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomationS?H?C|^EAN-?13)`)
 
 // font reports the font of a text if it is a codedFont, unless the document embeds it.
 func (o *office) font(name, text string) {

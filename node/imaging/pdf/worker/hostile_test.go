@@ -70,7 +70,9 @@ func TestHostile(t *testing.T) {
 
 	var huge pdftest.Writer // an image of 60000 x 60000 pixels
 	picture := huge.Stream("/Type/XObject/Subtype/Image/Width 60000/Height 60000/BitsPerComponent 8/ColorSpace/DeviceRGB", "few")
-	pixels := huge.Document(huge.Add(fmt.Sprintf("<</Type/Page/Parent 2 0 R/MediaBox[0 0 100 100]/Resources<</XObject<</I %d 0 R>>>>/Contents %d 0 R>>", picture, huge.Stream("", "100 0 0 100 0 0 cm /I Do"))))
+	pixels := huge.Document(huge.Add(fmt.Sprintf(
+		"<</Type/Page/Parent 2 0 R/MediaBox[0 0 100 100]/Resources<</XObject<</I %d 0 R>>>>/Contents %d 0 R>>",
+		picture, huge.Stream("", "100 0 0 100 0 0 cm /I Do"))))
 
 	damaged := []error{pdf.ErrDamaged}
 	docs := []hostile{

@@ -68,7 +68,8 @@ func measureGossip(args []string, out io.Writer) ([]bar, error) {
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(out, "a book of %d entries is %.1f MB; catching up on %d changed entries transfers %.2f MB in %.2f s\n", o.entries, float64(back.whole)/1e6, back.changed, float64(back.moved)/1e6, back.took.Seconds())
+	fmt.Fprintf(out, "a book of %d entries is %.1f MB; catching up on %d changed entries transfers %.2f MB in %.2f s\n",
+		o.entries, float64(back.whole)/1e6, back.changed, float64(back.moved)/1e6, back.took.Seconds())
 	return []bar{
 		atMost("a change on all nodes, p99, seconds", spread.AllP99, barSpread),
 		atMost("a node that was away, percent of the book", 100*float64(back.moved)/float64(back.whole), barReturn),

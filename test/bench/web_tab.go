@@ -43,7 +43,13 @@ func (b *webBench) tab(ctx context.Context) ([]bar, error) {
 	}
 	within, cancel := context.WithTimeout(page, tabTime)
 	defer cancel()
-	if err := chromedp.Do(within, chromedp.Navigate(b.address("/")), chromedp.SendKeys(chromedp.ID("who"), clerk(0)), chromedp.SendKeys(chromedp.ID("pass"), benchPassword+"\r"), chromedp.WaitVisible(chromedp.ID("rows"))); err != nil {
+	if err := chromedp.Do(
+		within,
+		chromedp.Navigate(b.address("/")),
+		chromedp.SendKeys(chromedp.ID("who"), clerk(0)),
+		chromedp.SendKeys(chromedp.ID("pass"), benchPassword+"\r"),
+		chromedp.WaitVisible(chromedp.ID("rows")),
+	); err != nil {
 		return nil, fmt.Errorf("sign in: %w", err)
 	}
 	load, err := b.firstLoad(within)
@@ -139,7 +145,11 @@ func (b *webBench) liveUpdates(ctx context.Context, page context.Context) ([]bar
 			return nil, fmt.Errorf("assign fax to the tab's user: %w", err)
 		}
 		waiting, cancel := context.WithTimeout(page, tabTime)
-		at, err := chromedp.Run(waiting, chromedp.Evaluate[int64](fmt.Sprintf(`new Promise(done => { const look = () => came["row-%[1]s"] ? done(came["row-%[1]s"]) : setTimeout(look, 5); look(); })`, id), chromedp.EvalAwaitPromise))
+		at, err := chromedp.Run(waiting, chromedp.Evaluate[int64](
+			fmt.Sprintf(`new Promise(done => { `+
+				`const look = () => came["row-%[1]s"] ? done(came["row-%[1]s"]) : setTimeout(look, 5); look(); })`, id),
+			chromedp.EvalAwaitPromise,
+		))
 		cancel()
 		if err != nil {
 			return nil, fmt.Errorf("fax %s did not appear in the tab: %w", id, err)

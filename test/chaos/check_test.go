@@ -31,11 +31,20 @@ func good() facts {
 			assigned:    []assignment{{"n1", "j1", 1, "n2", 0}, {"n1", "j1", 2, "n2", 4 * second}},
 			attemptLogs: []attemptLog{{Node: "n2", Msg: logEnded, Job: "j1", Attempt: 2, Status: "ok", At: 7 * second}},
 		},
-		events:       events{ended: []processExit{{Node: "n2", At: 2 * second, Wanted: true, Status: -1}}},
-		answers:      answers{refused: []string{"forbidden"}},
-		polledEvents: polledEvents{polled: map[string]map[uint64]fax.Event{"clerk": {1: {Seq: 1, Kind: fax.EventQueued, Fax: "j0"}, 2: {Seq: 2, Kind: fax.EventSent, Fax: "j0"}, 3: {Seq: 3, Kind: fax.EventFailed, Fax: "r"}, 4: {Seq: 4, Kind: fax.EventQueued, Fax: "j1"}}}},
-		entries:      map[string]string{"e": nameCorrected},
-		nodes:        map[string]*nodeState{},
+		events:  events{ended: []processExit{{Node: "n2", At: 2 * second, Wanted: true, Status: -1}}},
+		answers: answers{refused: []string{"forbidden"}},
+		polledEvents: polledEvents{
+			polled: map[string]map[uint64]fax.Event{
+				"clerk": {
+					1: {Seq: 1, Kind: fax.EventQueued, Fax: "j0"},
+					2: {Seq: 2, Kind: fax.EventSent, Fax: "j0"},
+					3: {Seq: 3, Kind: fax.EventFailed, Fax: "r"},
+					4: {Seq: 4, Kind: fax.EventQueued, Fax: "j1"},
+				},
+			},
+		},
+		entries: map[string]string{"e": nameCorrected},
+		nodes:   map[string]*nodeState{},
 	}
 	for _, name := range []string{"n1", "n2", "n3"} {
 		f.nodes[name] = &nodeState{
@@ -108,7 +117,13 @@ func TestEveryCheckCanFail(t *testing.T) {
 		{"no sent event", func(f *facts) { f.nodes["n3"].events["clerk"] = f.nodes["n3"].events["clerk"][:2] }, false, false, "at n3 job j1 is sent and has 0 sent events"},
 		{"pruned event never delivered", func(f *facts) { delete(f.polled["clerk"], 2) }, false, false, "event 3 of clerk follows 1"},
 		{"first event never delivered", func(f *facts) { delete(f.polled["clerk"], 1) }, false, false, "event 2 of clerk is the first"},
-		{"delivered event changed", func(f *facts) { f.polled["clerk"][4] = fax.Event{Seq: 4, Kind: fax.EventQueued, Fax: "j9"} }, false, false, "event 4 of clerk is queued of j1, but was delivered as queued of j9"},
+		{
+			"delivered event changed",
+			func(f *facts) { f.polled["clerk"][4] = fax.Event{Seq: 4, Kind: fax.EventQueued, Fax: "j9"} },
+			false,
+			false,
+			"event 4 of clerk is queued of j1, but was delivered as queued of j9",
+		},
 		{"pruned event repeated", func(f *facts) { f.polled["clerk"][2] = fax.Event{Seq: 2, Kind: fax.EventSent, Fax: "j1"} }, false, false, "has 2 sent events"},
 		{"delivered event missing", func(f *facts) { f.polled["clerk"][8] = fax.Event{Seq: 8, Fax: "j1"} }, false, false, "clerk end at 6, but event 8"},
 		{"all events of an account lost", func(f *facts) { delete(f.nodes["n2"].events, "clerk") }, false, false, "n2 has lost all events of clerk"},

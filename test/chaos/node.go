@@ -107,7 +107,14 @@ func (n *node) startLocked(env ...string) error {
 	if err != nil {
 		return err
 	}
-	cmd.Env = append(append(os.Environ(), "GOTRACEBACK=all", "NCFX_HEADER_ON=0", "NCFX_READING_ON=0", "NCFX_WEB_PORT=0", "NCFX_NODE_DRAINLIMIT=0", "NCFX_TELEPHONE_CALLOWNNUMBERS=1"), env...) // no header line, since pages are compared by pixel; dial own numbers, so that calls are observed; a stop cuts calls
+	cmd.Env = append(append(os.Environ(),
+		"GOTRACEBACK=all",
+		"NCFX_HEADER_ON=0", // no header line, since pages are compared by pixel
+		"NCFX_READING_ON=0",
+		"NCFX_WEB_PORT=0",
+		"NCFX_NODE_DRAINLIMIT=0",          // a stop cuts calls
+		"NCFX_TELEPHONE_CALLOWNNUMBERS=1", // dial own numbers, so that calls are observed
+	), env...)
 	cmd.Env = append(cmd.Env, "FAXMESH_PDF_ON_DEMAND=1")
 	if n.site != "" {
 		cmd.Env = append(cmd.Env, "NCFX_STORAGE_CACHE=0") // the cache would hide copies that are at one site

@@ -65,8 +65,14 @@ func TestAdminErrorsAreTranslated(t *testing.T) {
 		forms       []string
 	}{
 		{"settings/set", "", []string{
-			"name=alarm-delai&value=1m", "name=alarm-delivery-age&value=bald", "name=alarm-delay&value=", "name=alarm-delay&value=5", "name=redial-busy&value=,", "name=redial-busy&value=" + strings.Repeat("1m+", 200),
-			"name=totp-groups&value=clercs", "name=near-numbers&value=bald",
+			"name=alarm-delai&value=1m",
+			"name=alarm-delivery-age&value=bald",
+			"name=alarm-delay&value=",
+			"name=alarm-delay&value=5",
+			"name=redial-busy&value=,",
+			"name=redial-busy&value=" + strings.Repeat("1m+", 200),
+			"name=totp-groups&value=clercs",
+			"name=near-numbers&value=bald",
 		}},
 		{"policy/set", "", []string{
 			"key=IDLELIMIT&value=bald", "key=IDLELIMT&value=5", "key=IDLELIMIT&value=", "key=IDLELIMIT&value=5&site=Nord", "key=send.priority&value=urgent",

@@ -28,7 +28,11 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-const consentForm = "\n\nCONSENT TO RELEASE RECORDS\n\nPatient: Maria Example, born 1961-04-02\n\n[ ] I agree     [ ] I do not agree\n\n\nDate: ______________   Signature: ______________________\n\n\n\nPlease sign and fax this page back.\n"
+const consentForm = "\n\nCONSENT TO RELEASE RECORDS\n\n" +
+	"Patient: Maria Example, born 1961-04-02\n\n" +
+	"[ ] I agree     [ ] I do not agree\n\n\n" +
+	"Date: ______________   Signature: ______________________\n\n\n\n" +
+	"Please sign and fax this page back.\n"
 
 // A pointer performs step i of a gesture at a point: 0 presses, 1 moves and 2 releases.
 type pointer func(i int, x, y float64) chromedp.Action[chromedp.Void]

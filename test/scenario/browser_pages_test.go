@@ -111,7 +111,12 @@ func TestBrowserPages(t *testing.T) {
 	if output := l.mustRun(t, "faxmesh", "admin", "activity", "verify", record); !strings.Contains(output, "entries 1 to") {
 		t.Errorf("of the record that the browser has, it is said: %s", output)
 	}
-	joel.do("come in again", chromedp.WaitVisible(chromedp.ID("who")), chromedp.SendKeys(chromedp.ID("who"), "joel"), chromedp.SendKeys(chromedp.ID("pass"), "battery staple\r"), chromedp.WaitVisible(chromedp.CSS("[role=alert]")))
+	joel.do("come in again",
+		chromedp.WaitVisible(chromedp.ID("who")),
+		chromedp.SendKeys(chromedp.ID("who"), "joel"),
+		chromedp.SendKeys(chromedp.ID("pass"), "battery staple\r"),
+		chromedp.WaitVisible(chromedp.CSS("[role=alert]")),
+	)
 }
 
 // checkRuleForms creates rules as an administrator and checks their pages.

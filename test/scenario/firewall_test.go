@@ -190,7 +190,10 @@ func TestFirewalls(t *testing.T) {
 	s.on(t, "router", "nft 'add chain ip nat prerouting { type nat hook prerouting priority -100; }'")
 	s.on(t, "router", "nft add rule ip nat postrouting oifname eth0 masquerade fully-random")
 
-	exchange := startCommand(t, s.l.dir, nil, s.command(context.Background(), "north", "none", "faxmeshd", "exchange", "--listen", "10.78.0.1:7499", "--not-only-loopback", "--speed", fmt.Sprint(lineSpeed)))
+	exchange := startCommand(t, s.l.dir, nil, s.command(
+		context.Background(), "north", "none", "faxmeshd", "exchange", "--listen", "10.78.0.1:7499",
+		"--not-only-loopback", "--speed", fmt.Sprint(lineSpeed),
+	))
 	exchange.output.await(t, 0, "simulated telephone exchange", readyTimeout)
 	north := s.node(t, "north", "10.78.0.1", "100", "")
 	s.node(t, "south", "10.78.0.2", "200", "10.78.0.1:7487")

@@ -169,7 +169,9 @@ func (o *organisation) call(t *testing.T, number string) {
 	if number == branchNumber {
 		trunk = "620"
 	}
-	o.carrier.spool(t, fmt.Sprintf("Channel: PJSIP/%s@%s\nCallerID: %s\nSetvar: REMOTE=%[3]s\nContext: from-carrier\nExtension: send\nWaitTime: 20\nMaxRetries: 1000\nRetryTime: 5\n", number, trunk, f.from))
+	o.carrier.spool(t, fmt.Sprintf("Channel: PJSIP/%s@%s\nCallerID: %s\nSetvar: REMOTE=%[3]s\n"+
+		"Context: from-carrier\nExtension: send\nWaitTime: 20\nMaxRetries: 1000\nRetryTime: 5\n",
+		number, trunk, f.from))
 	o.incoming = append(o.incoming, f)
 }
 

@@ -34,7 +34,17 @@ type simCluster struct {
 
 func newSimCluster(t *testing.T, first, site string) *simCluster {
 	t.Helper()
-	w := &simCluster{t: t, net: simnet.NewNetwork(), nodes: map[string]*cluster.Cluster{}, dirs: map[string]string{}, hosts: map[string]netip.Addr{}, sites: map[string]string{}, offices: map[string]*office{}, stations: newStations(t), log: slog.New(slog.DiscardHandler)}
+	w := &simCluster{
+		t:        t,
+		net:      simnet.NewNetwork(),
+		nodes:    map[string]*cluster.Cluster{},
+		dirs:     map[string]string{},
+		hosts:    map[string]netip.Addr{},
+		sites:    map[string]string{},
+		offices:  map[string]*office{},
+		stations: newStations(t),
+		log:      slog.New(slog.DiscardHandler),
+	}
 	if os.Getenv("FAXMESH_TEST_LOG") != "" {
 		w.log = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}

@@ -132,7 +132,12 @@ func TestWeekAsIslands(t *testing.T) {
 					t.Errorf("day %d: %s is alone: %v", day, name, alone)
 				}
 			}
-			if _, err := w.nodes["d"].Propose(t.Context(), ledger.AddAccount{Account: fax.Account{Name: fmt.Sprint("new", day), Rights: fax.Individual}, Hash: hash, By: "admin", Node: "d"}); fax.KindOf(err) != fax.Unavailable {
+			if _, err := w.nodes["d"].Propose(t.Context(), ledger.AddAccount{
+				Account: fax.Account{Name: fmt.Sprint("new", day), Rights: fax.Individual},
+				Hash:    hash,
+				By:      "admin",
+				Node:    "d",
+			}); fax.KindOf(err) != fax.Unavailable {
 				t.Errorf("day %d: an account on an island: %v", day, err)
 			}
 			w.work(day, at)

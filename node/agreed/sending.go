@@ -61,7 +61,7 @@ func Initial() Stored {
 
 // ToSupervisors is the delay before supervisors are notified of a fax that needs attention.
 var ToSupervisors = span("tell-supervisors-after",
-	"How long a failed, waiting or received fax may go unhandled or unread before supervisors are notified. 0s means never.",
+	"How long a fax may go unhandled or unread before its holder, their deputy and supervisors are reminded. 0s means never.",
 	"4h", 0, 30*24*time.Hour)
 
 // CallOwn lists the cluster's own numbers that are dialled instead of being delivered

@@ -49,7 +49,8 @@ Supervisors see their department's faxes; the see-all and see-received rights
 show all faxes. The exit status is 0 even if there are problems, so scripts
 should use --json, which also lists every fax of a large order.
 
-To notify supervisors of problems that stay unresolved, use
+A fax that stays unresolved causes a reminder to its holder, their deputy and the
+supervisors. To change the delay, use
 "faxmesh admin setting set tell-supervisors-after".`,
 		Example: `  faxmesh admin attention
   faxmesh admin attention --days 1 --json`,

@@ -119,6 +119,8 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 	if err := opt.validate(); err != nil {
 		return Info{}, err
 	}
+	converting.Add(1)
+	defer converting.Add(-1)
 	pages := &pageWriter{ctx: ctx, w: tiff.NewWriter(out, tiff.Options{}), progress: opt.Progress}
 	sheets := newSheetChoice(opt.Sheets, len(sources))
 	for i, s := range sources {

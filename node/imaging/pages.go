@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
@@ -16,6 +17,9 @@ import (
 // MaxDrawing is the maximum number of a document's pages rendered concurrently; GOMAXPROCS
 // also limits it. Each page needs 4 bytes of memory per 3 pixels.
 const MaxDrawing = 8
+
+// converting counts the conversions in progress.
+var converting atomic.Int32
 
 // sheet is an encoded fax page.
 type sheet struct {
@@ -77,10 +81,15 @@ func (p *pageWriter) print(ctx context.Context, doc source.Document, o *Options)
 			case <-ctx.Done():
 				return
 			}
-			go func() {
+			draw := func() {
 				sheets, lost, err := o.draw(ctx, doc, i)
 				one <- pageResult{sheets, lost, err}
-			}()
+			}
+			if int(converting.Load()) >= runtime.GOMAXPROCS(0) {
+				draw() // no processor is free, and a second page would displace another document from its PDF worker
+			} else {
+				go draw()
+			}
 		}
 	}()
 	for k, i := range chosen {

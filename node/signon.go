@@ -60,6 +60,12 @@ func (n *Node) openSignOn() {
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
+		n.conditions.Watch(fax.AlarmDirectory, "groups", func() string {
+			if n.config().OIDC != nil { // the group may be one of the identity provider
+				return ""
+			}
+			return s.UnknownGroup()
+		})
 		wg.Go(func() {
 			if pause.For(ctx, syncing.FirstDelay()) == nil {
 				s.Run(ctx)

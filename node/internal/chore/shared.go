@@ -2,6 +2,7 @@ package chore
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -48,9 +49,12 @@ func (t *Shared) Offer(work string) {
 func (t *Shared) SetFailing(failing bool) { t.failing.Store(failing) }
 
 // DoneElsewhere reports whether another node is responsible for the work that this one offers.
-func (t *Shared) DoneElsewhere(ctx context.Context) bool {
+func (t *Shared) DoneElsewhere(ctx context.Context) bool { return t.DoneBy(ctx) != "" }
+
+// DoneBy returns the other node that is responsible for the work that this one offers, or "".
+func (t *Shared) DoneBy(ctx context.Context) string {
 	work := t.work.Load().(string)
-	for _, name := range t.cluster.OtherLiveNodes() {
+	for _, name := range slices.Sorted(slices.Values(t.cluster.OtherLiveNodes())) {
 		if work == "" || name > t.cluster.Name() {
 			continue
 		}
@@ -58,10 +62,10 @@ func (t *Shared) DoneElsewhere(ctx context.Context) bool {
 		offered, err := t.method.Call(ctx, t.cluster.Call, name, rpc.None{})
 		cancel()
 		if err == nil && string(offered) == work {
-			return true
+			return name
 		}
 	}
-	return false
+	return ""
 }
 
 // FirstDelay returns the time that other nodes get to apply the same settings and make their offers.

@@ -42,13 +42,16 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 	if s.Source == nil {
 		err = s.errNoSource()
 	}
-	sources, decidesGroups := s.groupOrder(ctx)
+	sources, groupNode := s.groupOrder(ctx)
+	decidesGroups := groupNode == ""
 	for _, source := range sources {
 		v, fault := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
 		if fault == nil {
 			v.diagnoseExpiry(&d, source)
-			if !decidesGroups {
-				d.addf("the groups at %s do not count now, because another directory server or node supplies them", source.URL())
+			if groupNode != "" {
+				d.addf("node %s reads the groups, so this test omits changes of membership; to see them, add --node %[1]s", groupNode)
+			} else if !decidesGroups {
+				d.addf("the groups at %s do not count now, because another directory server supplies them", source.URL())
 			} else if len(sources) > 1 {
 				d.addf("the groups at %s count", source.URL())
 			}

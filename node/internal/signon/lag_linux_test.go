@@ -209,8 +209,8 @@ func (h *hospital) change(random *rand.Rand) int {
 // groupsElsewhere leaves the groups to another node.
 type groupsElsewhere struct{}
 
-func (groupsElsewhere) DoneElsewhere(context.Context) bool { return true }
-func (groupsElsewhere) SetFailing(bool)                    {}
+func (groupsElsewhere) DoneBy(context.Context) string { return "north" }
+func (groupsElsewhere) SetFailing(bool)               {}
 
 // TestLaggingServer lets south's server fall up to eight hours behind. Whatever south then reads,
 // the accounts stay as north has seen them, and no leaver logs in.

@@ -66,13 +66,14 @@ type Service struct {
 	Failing         func(bool)
 	// Groups chooses the one node whose server decides group memberships. Nil means this node.
 	Groups interface {
-		DoneElsewhere(context.Context) bool
+		DoneBy(context.Context) string
 		SetFailing(bool)
 	}
 
 	mu       sync.Mutex
 	problem  string
 	warnings []string // of the last synchronization
+	unknown  []string // mapped groups that the directory lacks, if this node reads the groups
 
 	unreachable  map[*directory.Source]bool // at the last attempt
 	histories    map[string]history         // by directory.Conn.Server

@@ -305,6 +305,33 @@ func TestLeaverGivesUpMailAddress(t *testing.T) {
 	}
 }
 
+func TestUnknownGroupIsReportedByTheNodeThatReadsGroups(t *testing.T) {
+	s := newSite(t, directorytest.People(1), directorytest.Group("clerks", dn("person 0")))
+	mapTo := func(group string, isNew bool) {
+		s.check(s.propose(t.Context(), ledger.PutDepartment{Name: "ward", New: isNew, Edit: fax.DepartmentEdit{DirectoryGroup: &group}}))
+		s.sync("", "p0")
+	}
+	mapTo("clerks, doctors", true)
+	if got := s.UnknownGroup(); !strings.Contains(got, `no group "clerks, doctors"`) {
+		t.Errorf("for a group that never existed, the alarm is %q", got)
+	}
+
+	s.Groups = groupsElsewhere{}
+	s.sync("", "p0")
+	if got := s.UnknownGroup(); got != "" {
+		t.Errorf("while another node reads the groups, the alarm is %q", got)
+	}
+	if got := fmt.Sprint(s.Diagnose(t.Context(), "", nil).Steps); !strings.Contains(got, "node north reads the groups") {
+		t.Errorf("the test has the steps %s", got)
+	}
+
+	s.Groups = nil
+	mapTo("clerks", false)
+	if got := s.UnknownGroup(); got != "" {
+		t.Errorf("after the correction, the alarm is %q", got)
+	}
+}
+
 func TestEveryDepartmentCanBeMapped(t *testing.T) {
 	count := ground.Size(20, fax.MaxDepartments)
 	records := []string{directorytest.People(2)}

@@ -52,6 +52,17 @@ func (s *Service) Skipped() string {
 		abridged(clauses, "; "), fax.MaxMembers, fax.MaxDepartmentsOf, fax.MaxGroupsOf)
 }
 
+// UnknownGroup describes a mapped group that the directory lacks, or returns "". It defers to
+// Problem, which names such a group if it has had members.
+func (s *Service) UnknownGroup() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.unknown) == 0 || s.problem != "" {
+		return ""
+	}
+	return fmt.Sprintf("the directory has no group %q, so nobody joins through it; correct or remove its mapping", slices.Min(s.unknown))
+}
+
 func abridged(items []string, separator string) string {
 	if len(items) <= maxNamed {
 		return strings.Join(items, separator)

@@ -76,7 +76,7 @@ func (s *Service) syncIfDue(ctx context.Context) (synced bool, err error) {
 	if s.SyncedElsewhere != nil && s.SyncedElsewhere(within) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.warnings = nil
+		s.warnings, s.unknown = nil, nil
 		clear(s.histories)
 		s.password = expiry.Credential{}
 		clear(s.certificates)
@@ -94,14 +94,18 @@ func (s *Service) Sync(ctx context.Context) error {
 		return err
 	}
 	var fault error
-	var warnings []string
+	var warnings, unknown []string
 	var groupSource *directory.Source
-	sources, groupsHere := s.groupOrder(ctx)
+	sources, groupNode := s.groupOrder(ctx)
+	groupsHere := groupNode == ""
 	for _, source := range sources {
-		more, hasGroups, err := s.syncWith(ctx, source, groupsHere, groupSource == nil)
+		more, groups, err := s.syncWith(ctx, source, groupsHere, groupSource == nil)
 		fault, warnings = cmp.Or(fault, err), append(warnings, more...)
-		if hasGroups {
+		if groups != nil {
 			groupSource = source
+		}
+		if groups != nil && groupsHere {
+			unknown = groups.Unknown
 		}
 	}
 	s.groupSource.Store(groupSource)
@@ -117,31 +121,36 @@ func (s *Service) Sync(ctx context.Context) error {
 				"problem", w)
 		}
 	}
-	s.warnings = warnings
+	s.warnings, s.unknown = warnings, unknown
 	return fault
 }
 
-// groupOrder returns the node's servers, s.groupSource first, and whether the groups are this node's task.
-func (s *Service) groupOrder(ctx context.Context) (sources []*directory.Source, here bool) {
+// groupOrder returns the node's servers, s.groupSource first, and the other node that reads the groups, if any.
+func (s *Service) groupOrder(ctx context.Context) (sources []*directory.Source, groupNode string) {
 	sources = s.reachableFirst()
 	if i := slices.Index(sources, s.groupSource.Load()); i > 0 {
 		sources[0], sources[i] = sources[i], sources[0]
 	}
-	return sources, s.Groups == nil || !s.Groups.DoneElsewhere(ctx)
+	if s.Groups == nil {
+		return sources, ""
+	}
+	return sources, s.Groups.DoneBy(ctx)
 }
 
-// syncWith synchronizes with one server, and reports whether it is now the source of the groups.
-func (s *Service) syncWith(ctx context.Context, source *directory.Source, groupsHere, first bool) (warnings []string, hasGroups bool, err error) {
+// syncWith synchronizes with one server. It returns its groups if it is now their source.
+func (s *Service) syncWith(ctx context.Context, source *directory.Source, groupsHere, first bool) (warnings []string, groups *directory.Membership, err error) {
 	reading, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	v, err := s.connect(reading, source, nil)
 	if err != nil {
-		return nil, false, err
+		return nil, nil, err
 	}
 	p := v.plan(groupsHere, first)
 	v.watchExpiry(source)
 	v.Close()
-	hasGroups = (first || p.decidesGroups) && p.listing != nil && p.people > 0 && p.members != nil
+	if (first || p.decidesGroups) && p.listing != nil && p.people > 0 {
+		groups = p.members
+	}
 	for batch := range slices.Chunk(p.changes, proposeBatch) {
 		errs := make([]error, len(batch))
 		var done sync.WaitGroup
@@ -153,7 +162,7 @@ func (s *Service) syncWith(ctx context.Context, source *directory.Source, groups
 			if fax.KindOf(err) == fax.Conflict { // with another node or a login
 				p.postpone(batch[i].Person.ID)
 			} else if err != nil {
-				return p.warnings, hasGroups, err
+				return p.warnings, groups, err
 			}
 		}
 	}
@@ -163,7 +172,7 @@ func (s *Service) syncWith(ctx context.Context, source *directory.Source, groups
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.histories[v.server] = history{cmp.Or(p.listing, v.previous), p.fault == nil}
-	return p.warnings, hasGroups, p.fault
+	return p.warnings, groups, p.fault
 }
 
 // eraseExpiredPasswords erases the cached passwords that can no longer be used.

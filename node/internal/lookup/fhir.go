@@ -68,6 +68,7 @@ func parseBundle(body []byte, system string) (r response, err error) {
 		if err != nil {
 			return r, err
 		}
+		r.unnumbered = r.unnumbered || x.Number == ""
 		if x.Number != "" && x.Name != "" {
 			r.records = append(r.records, x)
 		}

@@ -2,6 +2,7 @@ package lookup
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -76,7 +77,7 @@ func (s *Source) ask(ctx context.Context, q query) (response, error) {
 		err = fax.Errorf(fax.Unavailable, "one number gave several pages of records; check its parameter in the URL")
 	}
 	if s.trace != nil {
-		s.trace(report)
+		s.trace(report, r)
 	} else if err != nil {
 		s.service.raise(s.lookup.Destination, q, err)
 	}
@@ -146,6 +147,9 @@ func (s *Source) send(ctx context.Context, address, rejected string) (*http.Resp
 func unreachable(err error) error {
 	if inner, ok := errors.AsType[*url.Error](err); ok {
 		err = inner.Err
+	}
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
+		return fax.Errorf(fax.Unavailable, "the server's certificate is signed by an unknown authority; add the certificate of your CA to the lookup")
 	}
 	return fax.Errorf(fax.Unavailable, "the server cannot be reached: %.200s", plainText(err.Error()))
 }

@@ -3,6 +3,7 @@ package lookup
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -78,6 +79,24 @@ func TestTokenIsReusedUntilItIsRejected(t *testing.T) {
 		valid.Store(token)
 		if got := summary(s.Search(t.Context(), "clerk", "Grace Quinn")); got != "1 2" || issued.Load() != token {
 			t.Errorf("the search finds %q after %d tokens, want two people after %d", got, issued.Load(), token)
+		}
+	}
+}
+
+func TestTestNamesMistakesOfSetup(t *testing.T) {
+	const search = "/Patient?identifier=urn:oid:2.999.1|{number}&family={name}"
+	otherSystem := respondWith(`{"resourceType": "Bundle", "entry": [{"resource": {"resourceType": "Patient",
+		"identifier": [{"system": "urn:oid:2.999.2", "value": "1000001"}], "name": [{"family": "Quinn"}]}}]}`)
+	private := httptest.NewTLSServer(otherSystem)
+	defer private.Close()
+	for want, address := range map[string]string{
+		"no number in the identifier system urn:oid:2.999.1": serve(t, otherSystem),
+		"nobody was found":               serve(t, respondWith(`{"resourceType": "Bundle"}`)),
+		"add the certificate of your CA": private.URL,
+	} {
+		test, err := openSource(t, lookupAt(address+search)).Test(t.Context(), "admin", "Quinn")
+		if err != nil || !strings.Contains(test.Failure, want) {
+			t.Errorf("the test gives %q, %v; want %q", test.Failure, err, want)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 type response struct {
 	records    []record
 	incomplete bool // the server has further pages, which are never fetched
+	unnumbered bool // a patient was ignored for lacking a number in the identifier system
 }
 
 // record is a person as the records system describes it.

@@ -165,9 +165,11 @@ func (s *Service) refundSearch(account string) {
 func (s *Source) Test(ctx context.Context, account, text string) (fax.LookupTest, error) {
 	var mu sync.Mutex
 	test, traced := fax.LookupTest{Node: s.service.cfg.Node}, *s
-	traced.trace = func(r fax.LookupRequest) {
+	unnumbered := false
+	traced.trace = func(r fax.LookupRequest, got response) {
 		mu.Lock()
 		defer mu.Unlock()
+		unnumbered = unnumbered || got.unnumbered
 		if !slices.Contains(test.Requests, r) {
 			test.Requests = append(test.Requests, r)
 		}
@@ -176,6 +178,8 @@ func (s *Source) Test(ctx context.Context, account, text string) (fax.LookupTest
 	switch {
 	case test.Requests == nil:
 		return test, err
+	case err == nil && len(found.People) == 0 && unnumbered:
+		err = fax.Errorf(fax.NotFound, "records were ignored because they have no number in the identifier system %s; put the system of your numbers in the URL", s.url.system)
 	case err == nil && len(found.People) == 0:
 		err = fax.Errorf(fax.NotFound, "nobody was found; search for a record that exists, and check the parameters of the URL")
 	case err == nil:

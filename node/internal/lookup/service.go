@@ -68,8 +68,8 @@ type Source struct {
 	url     template
 	fields  []fax.FilingField // with FilledWith
 	number  fax.FilingField
-	// trace, if set, receives each request. Failures then raise no alarm.
-	trace func(fax.LookupRequest)
+	// trace, if set, receives each request and its response. Failures then raise no alarm.
+	trace func(fax.LookupRequest, response)
 }
 
 // Open returns the lookup of t, or a NotFound error if it has none.

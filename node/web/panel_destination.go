@@ -158,7 +158,7 @@ func (d destinationEditor) settingSection(inputs []input) section {
 		inputs = append(inputs, input{Name: "sidecar", Label: msg("Also write the fields to a JSON file"), Type: "checkbox"})
 	case fax.KindWebhook:
 		hint = msg("For example Authorization: Bearer TOKEN, or X-API-Key: KEY. It is stored encrypted and never shown again.")
-		inputs = append(inputs, authority, input{Name: "header", Label: msg("Authorization header (optional)"), Hint: hint})
+		inputs = append(inputs, authority, input{Name: "header", Label: msg("Header line for authorization, as Name: value (optional)"), Hint: hint})
 	case fax.KindHL7:
 		hint = msg("One per line, such as MSH-5=ARCHIVE, or MSH-18=8859/1 for the character set.")
 		inputs = append(inputs, input{Name: "tls", Label: msg("Connect with TLS"), Type: "checkbox"}, authority,

@@ -69,7 +69,7 @@ func (d destinationEditor) lookupForm(l fax.FilingLookup) *panelForm {
 		inputs = append(inputs, input{Name: "fill-" + column, Label: columnLabels[column], Type: "select", Options: optionsOf(names...)})
 	}
 	hint = msg("For example Authorization: Bearer TOKEN, or X-API-Key: KEY. It is stored encrypted and never shown again.")
-	inputs = append(inputs, input{Name: "header", Label: msg("Authorization header (optional)"), Hint: hint})
+	inputs = append(inputs, input{Name: "header", Label: msg("Header line for authorization, as Name: value (optional)"), Hint: hint})
 	if l.HeaderName != "" {
 		inputs = append(inputs, input{Name: "no-header", Label: msg("Remove the stored header"), Type: "checkbox"})
 	}
@@ -78,7 +78,7 @@ func (d destinationEditor) lookupForm(l fax.FilingLookup) *panelForm {
 		input{Name: "client-id", Label: msg("OAuth client ID")},
 		input{Name: "client-secret", Label: msg("OAuth client secret"), Type: "password", Hint: msg("Leave it empty to keep the stored secret.")},
 		input{Name: "scope", Label: msg("OAuth scope")},
-		input{Name: "authority", Label: msg("Certificate of a private CA (PEM, optional)"), Type: "textarea"},
+		input{Name: "authority", Label: msg("Certificate of the lookup's private CA (PEM, optional)"), Type: "textarea"},
 	)
 	return &panelForm{Action: "lookup", Button: msg("Save the lookup"), Inputs: inputs, Values: values, EditsValues: true}
 }

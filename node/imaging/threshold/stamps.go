@@ -287,12 +287,10 @@ func (p page) drawStamps(b *t4.Bitmap, photoMask, enlarged grid) {
 	tinted, behind := p.findTints(photoMask)
 	shapes, solid := p.findStamps(tinted, behind)
 	for _, s := range solid { // beside a speck, drawInk has taken them for highlighter
-		if slices.ContainsFunc(s.blocks, func(i int) bool { return enlarged.v[i] != 0 }) {
-			continue // soft type, whose counters would be filled
-		}
 		for i, edge := range s.extent(behind) {
+			pitch := int(enlarged.v[i]) // in an enlarged image, the counter of a 0 is as grey as the stem of a 1
 			for at := range p.pixels(p.block(i)) {
-				if int(p.Row(at.Y)[at.X]) < edge {
+				if int(p.Row(at.Y)[at.X]) < edge && (pitch == 0 || p.isStroke(at, pitch, int(p.ground.v[i]))) {
 					setInk(b, at)
 				}
 			}

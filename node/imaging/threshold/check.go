@@ -53,7 +53,11 @@ func (p *page) checkImages(b *t4.Bitmap, images []Image, photoMask grid, mode Ki
 		}
 		all += len(cells)
 	}
-	e.Halftone = e.Scanned && 2*dithered > all
+	typed := 0 // cells with ink beside the images; more than a caption has makes them the illustrations of a text
+	for i := range p.darkest.between(0, half) {
+		typed += int(^covered.v[i] & 1)
+	}
+	e.Halftone = e.Scanned && 2*dithered > all && 50*typed < all
 }
 
 // measureScan finds the strokes in cells. Only those that would count as ink on paper can cause redrawing, which then

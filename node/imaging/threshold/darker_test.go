@@ -110,6 +110,12 @@ func TestDarkerRevealsNoRedaction(t *testing.T) {
 }
 
 func TestHalftoneIsReported(t *testing.T) {
+	aboveText := func(right, bottom int) Gray {
+		g := waves(800, 600)
+		g.fill(0, 400, 800, 600, 255)
+		g.write(20, 420, right, bottom, 0)
+		return g
+	}
 	for _, c := range []struct {
 		name  string
 		page  Gray
@@ -119,6 +125,8 @@ func TestHalftoneIsReported(t *testing.T) {
 	}{
 		{"photograph", waves(800, 600), image.Rect(0, 0, 800, 600), Auto, Changes{Scanned: true, Halftone: true}},
 		{"chosen mode", waves(800, 600), image.Rect(0, 0, 800, 600), Picture, Changes{Scanned: true}},
+		{"with a caption", aboveText(200, 450), image.Rect(0, 0, 800, 400), Auto, Changes{Scanned: true, Halftone: true}},
+		{"in a report", aboveText(780, 580), image.Rect(0, 0, 800, 400), Auto, Changes{Scanned: true}},
 		{"small image", waves(800, 600), image.Rect(0, 0, 300, 300), Auto, Changes{}},
 		{"scanned letter", seen(paragraph(0), 230, 30, 2), image.Rect(0, 0, 600, 400), Auto, Changes{Scanned: true}},
 	} {

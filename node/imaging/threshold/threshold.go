@@ -111,7 +111,7 @@ type Changes struct {
 	Illegible bool
 	// Scanned reports an image that is large enough to be a scan or a photograph of a paper. It needs no note.
 	Scanned bool
-	// Halftone reports that mode Auto took such an image for a photograph.
+	// Halftone reports that mode Auto took such an image for a photograph, and that the page has little else.
 	Halftone bool
 }
 

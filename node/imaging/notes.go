@@ -134,6 +134,9 @@ func scriptOf(r rune) string {
 	return "symbols"
 }
 
+// HalftoneAdvice ends the note about a halftone. A front end that offers the modes itself can omit that note.
+const HalftoneAdvice = "if it is a paper, choose Darker (--image darker)"
+
 // changedPage is a fax page that looks different from its original.
 type changedPage struct {
 	page int // from 1, without a cover page
@@ -150,7 +153,7 @@ func (p *pageWriter) changeNotes() (notes []note) {
 			"if it must be legible, give it a lighter background"
 		illegible = "the writing in an image on %s is too faint for a fax; photograph it in better light"
 		redrawn   = "faint strokes on %s were made black; to keep their greys, choose Photo (--image picture)"
-		halftone  = "the image on %s is sent in shades of grey, like a photograph; if it is a paper, choose Darker (--image darker)"
+		halftone  = "the image on %s is sent in shades of grey, like a photograph; " + HalftoneAdvice
 		cleared   = "a pale pattern or pale writing on %s is left out around the dark text that it crosses; " +
 			"if it matters, choose Darker (--image darker) or Photo (--image picture)"
 		unchanged = "; to send it unchanged, turn enhancement off (--image plain)"

@@ -8,11 +8,13 @@ import (
 	"mime"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/linetime"
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/imaging"
 )
 
 // maxPreviews is the number of recent previews stored per visit.
@@ -99,15 +101,15 @@ func (r *request) preview() error {
 	if err != nil {
 		return adaptError(err)
 	}
-	doc, notes := p.Pages, p.Notes
+	doc := p.Pages
+	notes := slices.DeleteFunc(slices.Clone(p.Notes), func(note string) bool { return strings.HasSuffix(note, imaging.HalftoneAdvice) })
 	redacted := slices.ContainsFunc(o.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkRedact })
 	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only, redacted: redacted})
 	answer := previewResponse{Notes: []string{}, Warnings: len(notes), Pages: sheets("/preview/"+o.ID, doc.Pages), Receivers: len(to), Canvas: p.Canvas}
 	if answer.Scans, err = r.scanChoices(o, p); err != nil {
 		return adaptError(err)
 	}
-	undecided := slices.ContainsFunc(p.Documents, fax.Rendering.Undecided)
-	if !undecided { // the answer changes the length of the call
+	if !slices.ContainsFunc(p.Documents, fax.Rendering.Undecided) { // the answer changes the length of the call
 		long, err := r.visit.LongCall(r.Context(), o, doc)
 		if err != nil {
 			return adaptError(err)
@@ -116,7 +118,7 @@ func (r *request) preview() error {
 	}
 	if o.Review = true; len(notes) > 0 { // the conversion is cached
 		_, _, _, err := r.visit.Preview(r.Context(), o)
-		answer.Harmless = err == nil && !undecided
+		answer.Harmless = err == nil
 	}
 	for _, note := range notes {
 		answer.Notes = append(answer.Notes, r.Phrase(note))

@@ -26,6 +26,7 @@ export function watchImageModes(form) {
     box.querySelectorAll("input").forEach(input => { input.name = name; });
     box.addEventListener("change", e => {
       row.dataset.image = /** @type {HTMLInputElement} */ (e.target).value;
+      if (box.classList.contains("asking")) document.querySelector("#wrong.bad")?.remove();
       form.dispatchEvent(new Event("change"));
     });
     controls.set(row, box);
@@ -52,5 +53,10 @@ export function watchImageModes(form) {
     const shown = (/** @type {CustomEvent<{scans?: Scan[]}>} */ (e).detail.scans ?? []).map(show);
     document.querySelectorAll("#preview fieldset").forEach(box => { if (!shown.some(other => other === box)) box.remove(); });
   });
-  for (const stopped of ["warned", "refused"]) form.addEventListener(stopped, () => document.querySelector("#preview .asking")?.scrollIntoView({ block: "nearest" }));
+  // The server refuses a fax with an open question. send.js then shows its reason at the top, which a phone has far from here.
+  form.addEventListener("refused", () => requestAnimationFrame(() => {
+    const question = document.querySelector("#preview .asking");
+    question?.scrollIntoView();
+    question?.querySelector("input")?.focus({ preventScroll: true });
+  }));
 }

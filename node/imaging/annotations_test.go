@@ -177,7 +177,11 @@ func TestEveryAnnotationIsDrawnOrReported(t *testing.T) {
 			}
 			read := readPage(t, sheet)
 			for word, dict := range markers {
-				if !strings.Contains(read, word) && !strings.Contains(warnings, word) {
+				if strings.Contains(dict, "Redact") {
+					if strings.Contains(warnings, word) {
+						t.Errorf("seed %d: a warning quotes the comment of %s", seed, dict)
+					}
+				} else if !strings.Contains(read, word) && !strings.Contains(warnings, word) {
 					t.Errorf("seed %d: %s is neither on the fax nor in a warning: %s", seed, word, dict)
 				}
 			}
@@ -354,7 +358,7 @@ func TestTextOnFill(t *testing.T) {
 		size      int
 		want      string
 	}{
-		{black, red, 20, named}, {white, red, 20, ""},
+		{black, red, 20, "dark text of 1 passage on page 1 is"}, {white, red, 20, ""},
 		{red, black, 10, named}, {white, ".74 .84 .93", 10, named}, {white, ".74 .84 .93", 20, named},
 		{black, ".15 .15 .15", 10, ""}, // a redaction
 	} {

@@ -24,6 +24,7 @@ func TestWarningsQuoteNoHiddenWords(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		under, over string
+		annotation  string
 		quoted      bool
 	}{
 		"black box":             {over: "0 g 140 690 200 30 re f"},
@@ -34,10 +35,17 @@ func TestWarningsQuoteNoHiddenWords(t *testing.T) {
 		"hatched grey box":      {under: "1 0 0 rg ", over: hatched(".25 .25 .25", ".4 .4 .4")},
 		"black on dark red":     {under: ".6 0 0 rg 140 690 200 30 re f 0 g "},
 		"white on white":        {under: "1 g "},
+		"redaction mark":        {under: "0 g 140 690 200 30 re f 1 0 0 rg ", annotation: "/Subtype/Redact/Contents(Ottoline)"},
+		"black rectangle":       {under: "0 g 140 690 200 30 re f 1 0 0 rg ", annotation: "/Subtype/Square/F 4/C[0]/IC[0]"},
 		"red on black is shown": {under: "0 g 140 690 200 30 re f 1 0 0 rg ", quoted: true},
 	} {
-		file := pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: "BT /F1 14 Tf 50 700 Td (The witness) Tj ET " +
-			c.under + "BT /F1 14 Tf 150 700 Td (Ottoline) Tj ET " + c.over})
+		page := pdftest.Text("The witness")
+		page.Content += c.under + "BT /F1 14 Tf 150 700 Td (Ottoline) Tj ET " + c.over
+		if c.annotation != "" {
+			page.Content += "0 g 140 600 200 30 re f 1 0 0 rg BT /F1 14 Tf 150 610 Td (Overdue) Tj ET" // causes a warning
+			page.Extra = "/Annots[<</Rect[140 690 340 720]" + c.annotation + ">>]"
+		}
+		file := pdftest.Document(page)
 		info, _ := faxOf(t, file, opt)
 		doc, err := opt.Opener.PDF.Open(t.Context(), bytes.NewReader(file), int64(len(file)), "")
 		if err != nil {

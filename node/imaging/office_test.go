@@ -204,7 +204,7 @@ func TestExactRowHeight(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	opt := pdfOptions(t)
-	for twips, want := range map[int]string{4000: "", 3400: `on page 1 ("Sundays")`} {
+	for twips, want := range map[int]string{4000: "", 3400: "cuts off 1 passage on page 1;"} {
 		doc := fmt.Sprintf(`{\rtf1{\fonttbl{\f0 Calibri;}}\trowd\trrh-280\cellx%d\intbl\f0\fs22 Take two tablets every day except on Sundays\cell\row\pard End\par}`, twips+200)
 		info, _ := faxOf(t, []byte(doc), opt)
 		checkNotes(t, fmt.Sprint(twips), info.Losses, want)

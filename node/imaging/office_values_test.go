@@ -117,7 +117,7 @@ func TestHiddenRTFShape(t *testing.T) {
 func TestOverfullRTFTextBox(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
-	for text, loss := range map[string]string{`Every day`: "", `Every\par day\par\par\par except Fridays`: "except Fridays", `Every\par day\par\par\par fr\u252?h`: "früh"} {
+	for text, loss := range map[string]string{`Every day`: "", `Every\par day\par\par\par except Fridays`: "cuts off 2 passages", `Every\par day\par\par\par fr\u252?h`: "cuts off 1 passage"} {
 		info, _ := faxOf(t, rtfTextBox("", text), pdfOptions(t))
 		checkNotes(t, text, info.Losses, loss)
 	}
@@ -182,7 +182,7 @@ func TestSplitAvoidsMergedCells(t *testing.T) {
 func TestBlackOnNavy(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
-	for fill, loss := range map[string]string{`\green32\blue96`: `"Earnings"`, `\green0\blue0`: ""} {
+	for fill, loss := range map[string]string{`\green32\blue96`: "dark text of 1 passage on page 1 is", `\green0\blue0`: ""} {
 		info, _ := faxOf(t, []byte(`{\rtf1{\colortbl;\red0\green0\blue0;\red0`+fill+`;}Salary slip\par\cf1\cbpat2\qc Earnings\par}`), pdfOptions(t))
 		checkNotes(t, fill, info.Losses, loss)
 	}

@@ -20,9 +20,8 @@ func TestWebPageWithoutBrowser(t *testing.T) {
 	opt.Opener.Programs.Chromium = source.Off
 	info, _ := faxOf(t, []byte(`<!DOCTYPE html><style>.a{display:none}</style><p style="background:var(--b);color:#fff">Total</p><p class=a>internal</p>
 		<table width="1400"><tr><td>`+strings.Repeat("dose ", 30)+`</td></tr></table>`), opt)
-	checkNotes(t, "white text", info.Losses, `"Total"`)
-	checkNotes(t, "wide table", info.Losses, `"dose`)
-	checkNotes(t, "hidden text", info.Withdrawn, `"internal"`)
+	checkNotes(t, "white text and wide table", info.Losses, "cuts off 2 passages on page 1;")
+	checkNotes(t, "hidden text", info.Withdrawn, "1 passage on page 1 that a browser hides")
 }
 
 // TestWebPage checks that a page is drawn whole, and can neither run scripts nor load other files.
@@ -109,7 +108,7 @@ func TestCrowdedWebPage(t *testing.T) {
 	checkNotes(t, "cells", info.Notes, "")
 	checkPage(t, pages, "2018 hearing", "47 95", "outermost")
 	info, _ = faxOf(t, []byte(start+`2018<span style="margin-left:-17px">Hearing`), pdfOptions(t))
-	checkNotes(t, "overprinted digit", info.Losses, "2018")
+	checkNotes(t, "overprinted digit", info.Losses, "cuts off 1 passage on page 1;")
 }
 
 func TestSlightlyLongWebPage(t *testing.T) {
@@ -130,7 +129,7 @@ func TestSlightlyLongWebPage(t *testing.T) {
 func TestTextUnderImage(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
-	for gap, loss := range map[color.NRGBA]string{{255, 255, 255, 255}: `("STAR")`, {}: ""} {
+	for gap, loss := range map[color.NRGBA]string{{255, 255, 255, 255}: "cuts off 1 passage on page 1;", {}: ""} {
 		stripes := image.NewNRGBA(image.Rect(0, 0, 160, 60))
 		for i := range 160 * 60 {
 			if stripes.Set(i%160, i/160, gap); i/160%12 < 3 {

@@ -119,7 +119,7 @@ func (t *Text) listAbsent(list *List, words []Word) {
 				i++
 			}
 			if i > from {
-				list.addOn(letters.pageOf(fold(span(from-3, from))), CutText, span(from, i))
+				list.addOn(letters.pageOf(fold(span(from-3, from))), CutText, "") // the pages do not show these words
 			}
 		}
 	}

@@ -94,6 +94,9 @@ func (l *List) addOn(page int, kind Kind, name string) {
 	if l.counts[kind]++; l.counts[kind] > maxPerKind {
 		return
 	}
+	if kind == HiddenSheet || kind == HiddenText { // their pages do not show these names
+		name = ""
+	}
 	words := strings.FieldsFunc(name, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	short := []rune(strings.Join(words, " "))
 	if len(short) > maxName {

@@ -70,7 +70,7 @@ func TestOOXML(t *testing.T) {
 		{name: "linked image with a copy", main: `<blip embed="a" link="b"/>`, reference: `Id="b" Type="x/image" Target="cid:a" TargetMode="External"`},
 		{name: "image in a header", main: `<headerFooter><oddHeader>&amp;L&amp;G</oddHeader><oddFooter>P&amp;&amp;G</oddFooter></headerFooter>`, want: []Item{{Kind: HeaderImage}}},
 		{name: "content of a hidden sheet", main: `<sheets><sheet name="B" state="hidden" id="b"/></sheets>`, reference: `Id="b" Type="x/worksheet" Target="other.xml"`, other: `<oMath/>`,
-			want: []Item{{Kind: HiddenSheet, Name: "B"}}},
+			want: []Item{{Kind: HiddenSheet}}},
 		{name: "absent image", reference: `Type="x/image" Target="a.png"`, want: []Item{{Kind: Linked, Name: "xl/a.png"}}},
 		{name: "chart with an image", main: `<AlternateContent><chart xmlns="x/chartex" id="b"/><Fallback><blip embed="a"/></Fallback></AlternateContent>`, reference: `Id="b" Type="x/chartEx" Target="c"`},
 		{name: "chart without one", main: `<AlternateContent><chart xmlns="x/chartex" id="b"/><Fallback/></AlternateContent>`, reference: `Id="b" Type="x/chartEx" Target="c"`,
@@ -83,7 +83,7 @@ func TestOOXML(t *testing.T) {
 		{name: "deep nesting", main: strings.Repeat("<p>", 2000) + strings.Repeat("</p>", 2000), want: []Item{{Kind: Unchecked, Name: "xl/main.xml"}}},
 		{name: "one sheet with content", main: `<sheets><sheet name="A"/><sheet name="B"/></sheets><worksheet><c><v>1</v></c></worksheet><worksheet><c/></worksheet>`},
 		{name: "sheets", main: `<sheets><sheet name="A"/><sheet name="B" state="veryHidden"/><sheet name="C"/></sheets><worksheet><c><v>1</v></c></worksheet><chartsheet/>`,
-			want: []Item{{Kind: HiddenSheet, Name: "B"}}},
+			want: []Item{{Kind: HiddenSheet}}},
 		{name: "text in text", main: `<r><t><r><t>a</t></r></t></r>`, want: []Item{{Kind: Damaged, Name: "a"}}},
 		{name: "black cells", main: `<c r="A1" s="1"><v>1</v></c><c r="A2" s="2"><v>1</v></c><c r="A3" s="1"/>`, want: []Item{{Kind: BlackedOut, Name: "A1"}}},
 	} {
@@ -134,7 +134,7 @@ func TestODF(t *testing.T) {
 		`<frame><applet/></frame>`:                                       {{Kind: Unknown, Name: "applet"}},
 		`<object><math><annotation>a</annotation></math></object>`:       {{Kind: Equation}},
 		`<style name="h"><table-properties display="false"/></style><spreadsheet><table name="A" style-name="h"/>` +
-			`<table name="B"><p>1</p></table><table name="C"/></spreadsheet>`: {{Kind: HiddenSheet, Name: "A"}},
+			`<table name="B"><p>1</p></table><table name="C"/></spreadsheet>`: {{Kind: HiddenSheet}},
 	} {
 		doc := zipped(t, map[string]string{"content.xml": content})
 		packaged, _ := Package(doc, doc.Size(), converter)
@@ -191,7 +191,7 @@ func wordsOf(pages string) (words []Word) {
 
 func TestCheck(t *testing.T) {
 	const dose = "Every day except Fridays"
-	cut := func(page int, name string) []Item { return []Item{{CutText, page, name}} }
+	cut := func(page int) []Item { return []Item{{CutText, page, ""}} }
 	for _, c := range []struct {
 		name  string
 		text  Text
@@ -201,20 +201,20 @@ func TestCheck(t *testing.T) {
 		{"whole", Text{Passages: []string{dose, "Größe fit"}}, "GRÖSSE ﬁt Every day ex- cept Fridays", nil},
 		{"years in Arabic", Text{Passages: []string{"عام 2012-2015"}}, "2015-2012", nil},
 		{"across pages", Text{Passages: []string{dose}}, "Every day except 1 / Heading Fridays", nil},
-		{"left out", Text{Passages: []string{dose, "Closed on Fridays"}}, "Closed on Fridays / Every day except", cut(2, "Fridays")},
-		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0, dose)},
-		{"number left out", Text{Passages: []string{"1,240.00"}}, "Total", cut(0, "1,240.00")},
-		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1, "except Fridays")},
+		{"left out", Text{Passages: []string{dose, "Closed on Fridays"}}, "Closed on Fridays / Every day except", cut(2)},
+		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0)},
+		{"number left out", Text{Passages: []string{"1,240.00"}}, "Total", cut(0)},
+		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1)},
 		{"cell on two pages", Text{Passages: []string{dose}, AllCells: true, Split: true}, "Every day -except -Fridays / -Every -day except Fridays", nil},
-		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, AllCells: true, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1, "Fridays"), cut(2, "Fridays")...)},
+		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, AllCells: true, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1), cut(2)...)},
 		{"chart on two pages", Text{AllCells: true}, "May -June / -May June", nil},
-		{"cell like a row number", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "12 -12 / 12", cut(1, "12")},
-		{"not all cells known", Text{}, "-June / June", cut(1, "June")},
-		{"overlapping row numbers", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "6 -7 A -12", cut(1, "12")},
-		{"background lost", Text{}, "Total _12", cut(1, "")},
+		{"cell like a row number", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "12 -12 / 12", cut(1)},
+		{"not all cells known", Text{}, "-June / June", cut(1)},
+		{"overlapping row numbers", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "6 -7 A -12", cut(1)},
+		{"background lost", Text{}, "Total _12", cut(1)},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
 		{"mostly white", Text{OwnColours: true}, "Total _12 _13", []Item{{FadedText, 1, ""}}},
-		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},
+		{"shrunk", Text{}, ".Total .12", []Item{{CutText, 1, "Total 12"}}},
 		{"errors", Text{Calculated: true, Errors: map[string]bool{"#REF!": true}}, "# of #REF! ### Err:502", []Item{{Formula, 1, "###"}, {Formula, 1, "Err:502"}}},
 	} {
 		if got := c.text.Check(wordsOf(c.pages)); !slices.Equal(got, c.want) {

@@ -14,12 +14,15 @@ type Word struct {
 	Page int // from 1
 	Ink  Ink
 	Box  image.Rectangle // in points from the bottom left corner
-	// Covered is set for a Cut or Faint word if something is drawn over a letter.
+	// Covered is set for a Faint word if something is drawn over a letter.
 	Covered bool
 }
 
-// isHidden reports whether the page hides w, perhaps on purpose.
-func (w Word) isHidden() bool { return w.Covered || w.Ink == Dark || w.Ink == White }
+// isShown reports whether a reader of the page sees all of w. Only such words may be quoted, because warnings reach
+// mails and logs, and the others may be hidden on purpose.
+func (w Word) isShown() bool {
+	return w.Ink == Legible || w.Ink == Tiny || w.Ink == Faint && !w.Covered
+}
 
 // Run is a Word in the form that release 0.4 exported.
 type Run struct {
@@ -127,8 +130,7 @@ func (t *Text) Check(words []Word) []Item {
 	return append(list.Items, Faded(words, Faint, Dark)...)
 }
 
-// addPhrases adds an item for each run of selected words on a page. It quotes only the words that the page shows,
-// because warnings reach mails and logs.
+// addPhrases adds an item for each run of selected words on a page.
 func (l *List) addPhrases(kind Kind, words []Word, selected func(Word) bool) {
 	for i := 0; i < len(words); {
 		if !selected(words[i]) {
@@ -138,7 +140,7 @@ func (l *List) addPhrases(kind Kind, words []Word, selected func(Word) bool) {
 		var phrase []string
 		page := words[i].Page
 		for ; i < len(words) && words[i].Page == page && selected(words[i]); i++ {
-			if !words[i].isHidden() && kind != HiddenText {
+			if words[i].isShown() {
 				phrase = append(phrase, words[i].Text)
 			}
 		}

@@ -38,6 +38,9 @@ func (e *engine) sketchWithoutText(flags enums.FPDF_RENDER_FLAG) (strip, error) 
 func (e *engine) coverCheck(text *textPage, place func(x, y float64) image.Point) func(first, last int) bool {
 	const flags = enums.FPDF_RENDER_FLAG_PRINTING | enums.FPDF_RENDER_FLAG_ANNOT
 	textInk := sync.OnceValues(func() (strip, error) {
+		if err := e.prepareAnnotations(); err != nil {
+			return strip{}, err
+		}
 		p, errWith := e.sketch(flags)
 		var texts []handle
 		e.walk(func(obj handle, _ annot.Rect, _ bool) { texts = append(texts, obj) }, enums.FPDF_PAGEOBJ_TEXT)
@@ -46,6 +49,7 @@ func (e *engine) coverCheck(text *textPage, place func(x, y float64) image.Point
 		for i := range min(len(p.pix), len(bare.pix)) {
 			p.pix[i] = max(p.pix[i], bare.pix[i]) - min(p.pix[i], bare.pix[i])
 		}
+		p.blacken(e.redacted(p))
 		return p, cmp.Or(errWith, errWithout)
 	})
 	return func(first, last int) bool {
@@ -54,7 +58,7 @@ func (e *engine) coverCheck(text *textPage, place func(x, y float64) image.Point
 			box := text.box(k)
 			on := image.Rectangle{Min: place(box.Left, box.Top), Max: place(box.Right, box.Bottom)}.Canon().Intersect(ink.bounds())
 			_, strongest := ink.extremes(on)
-			if on.Dy() > 2 && strongest < minContrast && !text.clipped(k) {
+			if on.Dy() > 2 && strongest < minContrast {
 				return true
 			}
 		}

@@ -75,7 +75,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		}
 		if len(word) > 0 {
 			b := text.lineBox(k - utf8.RuneCount(word)).Union(text.lineBox(k - 1))
-			covered := (ink == inventory.Cut || ink == inventory.Faint) && isCovered(first, last)
+			covered := ink == inventory.Faint && isCovered(first, last)
 			more := fmt.Appendf(lines, "%d %t %d %d %d %d %s\n", ink, covered, b.Min.X, b.Min.Y, b.Max.X, b.Max.Y, word)
 			if len(more) <= pdf.MaxFrame {
 				lines = more

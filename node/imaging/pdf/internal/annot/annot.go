@@ -144,6 +144,9 @@ func (a *annotation) label() string {
 // comment reports the text that a viewer shows in a pop-up window.
 func (a *annotation) comment() {
 	if text := a.contents(); text != "" || a.Get("RC").IsStream() || a.Get("Contents").IsStream() {
+		if a.Get("Subtype").Text() == "Redact" { // it may repeat the marked words
+			text = ""
+		}
 		a.page.Add(inventory.Comment, text)
 	}
 }

@@ -46,7 +46,7 @@ func TestBrowserImageModes(t *testing.T) {
 	if got := l.runAtTerminal(t, "", "send", "0303", "--join", letter, photo); pagesTo("0303") != "" {
 		t.Errorf("a terminal sent the fax without an answer: %.300q", got)
 	}
-	got := l.runAtTerminal(t, "darker", "send", "0303", "--join", letter, photo)
+	got := l.runAtTerminal(t, "drak\ndarker", "send", "-d", "0303", "-d", "0307", "--join", letter, photo)
 	if !strings.Contains(got, "▀") || !strings.Contains(got, "photo.pgm a paper or a photograph?") || pagesTo("0303") != darker {
 		t.Errorf("a terminal got %.300q ... %q", got, got[max(len(got)-300, 0):])
 	}

@@ -42,7 +42,7 @@ func (a *app) submitWithConsent(ctx context.Context, c *clientlib.Client, parts 
 		job, err = a.submit(ctx, c, parts, *o, recipients)
 	}
 	if choice := fax.ImageChoiceOf(err); choice != nil {
-		if err := a.chooseImages(ctx, c, parts, o, choice); err != nil {
+		if err := a.chooseImages(ctx, c, parts, o, recipients, choice); err != nil {
 			return job, err
 		}
 		job, err = a.submit(ctx, c, parts, *o, recipients)

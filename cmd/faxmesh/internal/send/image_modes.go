@@ -1,6 +1,7 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -23,7 +24,7 @@ var imageAnswers = map[string]string{
 }
 
 // chooseImages shows the doubtful page of each undecided document in two modes, and records the user's choices in o.
-func (a *app) chooseImages(ctx context.Context, c *clientlib.Client, parts []document, o *fax.Order, choice *fax.ImageChoice) error {
+func (a *app) chooseImages(ctx context.Context, c *clientlib.Client, parts []document, o *fax.Order, to []fax.Recipient, choice *fax.ImageChoice) error {
 	following := 0 // pages, from the first of the document to the end of the fax
 	for _, doc := range choice.Documents {
 		following += doc.Pages
@@ -38,6 +39,9 @@ func (a *app) chooseImages(ctx context.Context, c *clientlib.Client, parts []doc
 		for _, mode := range []string{fax.ImageDarker, fax.ImagePicture} {
 			sample := *o
 			sample.Layout, sample.Review = new(o.Layout.Or0().WithImage(i, mode)), false
+			if len(to) > 0 {
+				sample.Number = to[0].Number
+			}
 			_, err := fetchPreview(ctx, c, sample, parts, func(p cli.FaxPages) error {
 				b, res, err := p.Tiff.Page(max(p.Tiff.Len()-1-fromEnd, 0))
 				samples = append(samples, cli.Page{Image: b, Resolution: res})
@@ -50,15 +54,24 @@ func (a *app) chooseImages(ctx context.Context, c *clientlib.Client, parts []doc
 		if err := a.ShowSideBySide(samples); err != nil {
 			return err
 		}
-		answer, err := a.Line("Is " + terminal.Clean(parts[i].name) + " a paper or a photograph?\nType darker for a paper (left), or photo (right): ")
+		mode, err := a.askImageMode(parts[i].name)
 		if err != nil {
 			return err
-		}
-		mode, ok := imageAnswers[strings.ToLower(answer)]
-		if !ok {
-			return errors.New("you chose no mode; send it again and answer darker or photo, or add --image")
 		}
 		o.Layout = new(o.Layout.Or0().WithImage(i, mode))
 	}
 	return nil
+}
+
+// askImageMode repeats its question until the answer is a mode, or empty.
+func (a *app) askImageMode(name string) (string, error) {
+	for {
+		answer, err := a.Line("Is " + terminal.Clean(name) + " a paper or a photograph?\nType darker for a paper (left), or photo (right): ")
+		if err != nil || answer == "" {
+			return "", cmp.Or(err, errors.New("you chose neither darker nor photo"))
+		}
+		if mode, ok := imageAnswers[strings.ToLower(answer)]; ok {
+			return mode, nil
+		}
+	}
 }

@@ -170,6 +170,7 @@ func TestPreview(t *testing.T) {
 		{"FAX\rFrom admin\rPages 2, including this cover page\rSubject Lab results\rPlease call. \nRe: sodium \n", "Lab results"},
 		{"FAX\rSeiten 1, einschlieBlich Deckblatt\rBetreff Befund \n", "Befund"},
 		{"FAX\rPaginas 3, incluida esta\rAsunto Receta nueva \n", "Receta nueva"},
+		{"FAX\rFrom admin\rPages 2, including this cover page \nThe results have arrived \n", "The results have arrived"},
 		{"Our terms of business\rSubject to change without notice \n", "Our terms of business"},
 	}
 	for i, c := range cases {

@@ -26,9 +26,9 @@ var previewCues = []*regexp.Regexp{
 
 var subjectCue = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`)
 
-// coverRows matches the last two rows of the built-in cover page in each of its languages. Its labels have no colons.
-var coverRows = regexp.MustCompile(`(?:Pages|Seiten|P.ginas|枚 ?数) *\d+ ?[,.枚][^` + string(lineEnd) + `]*` + string(lineEnd) +
-	`\W*(?:Subject|Betreff|Objet|Asunto|件 ?名) +([^` + string(lineEnd) + `]+)`)
+// coverRows matches the built-in cover page, in each of its languages, up to its page count and the subject that may
+// follow. Its labels have no colons, and its lines end with lineEnd.
+var coverRows = regexp.MustCompile(`^.*?\r(?:Pages|Seiten|P.ginas|枚 ?数) *\d+ ?(?:[,.] ?\pL|枚)[^\r]*(?:\r\W*(?:Subject|Betreff|Objet|Asunto|件 ?名) +([^\r]+))?`)
 
 // coverSubject returns the first words of the subject if page is the built-in cover page, or else "".
 func coverSubject(page string) string {
@@ -52,13 +52,15 @@ var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(
 func (t Text) Preview() string {
 	var lines []string
 	pages := strings.Split(string(t), "\n")
+	subject := coverSubject(pages[0])
+	pages[0] = coverRows.ReplaceAllString(pages[0], "")
 	for _, page := range pages[:min(len(pages), previewPages)] {
 		lines = append(lines, strings.Split(page, string(lineEnd))...)
 	}
 	from := -1
 	for _, cue := range previewCues {
-		if cue == subjectCue && coverSubject(pages[0]) != "" {
-			return coverSubject(pages[0])
+		if cue == subjectCue && subject != "" {
+			return subject
 		}
 		from = slices.IndexFunc(lines, cue.MatchString)
 		if from < 0 {

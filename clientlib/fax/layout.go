@@ -59,6 +59,8 @@ type Rendering struct {
 	Scanned bool   `msgpack:"s,omitempty"` // a page is an image or a scan
 	// Halftone is the first such page that was taken for a photograph, counted from 1, or 0.
 	Halftone int `msgpack:"h,omitempty"`
+	// Advice is set inside a node: the note about that page, which a front end that offers the modes can omit.
+	Advice string `msgpack:"-"`
 }
 
 // Undecided reports whether the document may be a paper or a photograph, and its sender has not chosen a mode.

@@ -87,7 +87,13 @@ func (d *Drawer) Draw(ctx context.Context, originals []pages.Original, l fax.Lay
 	info, err := imaging.Join(ctx, sources, out, opt)
 	done := drawn(info)
 	for i, doc := range info.Documents {
-		done.Documents = append(done.Documents, fax.Rendering{Pages: doc.Pages, Image: l.ImageOf(i), Scanned: doc.Scanned, Halftone: doc.Halftone})
+		done.Documents = append(done.Documents, fax.Rendering{
+			Pages:    doc.Pages,
+			Image:    l.ImageOf(i),
+			Scanned:  doc.Scanned,
+			Halftone: doc.Halftone,
+			Advice:   doc.Advice,
+		})
 	}
 	return done, documentError(err)
 }

@@ -66,9 +66,12 @@ func TestEachDocumentHasItsMode(t *testing.T) {
 		t.Fatal(err)
 	}
 	info, err := Join(t.Context(), sources, io.Discard, opt)
-	want := []DocumentInfo{{Pages: 2}, {Pages: 1, Scanned: true}, {Pages: 1, Scanned: true, Halftone: 1}}
-	if err != nil || !slices.Equal(info.Documents, want) || len(info.Notes) != 1 || info.Losses != nil {
-		t.Errorf("got %+v, %v", info, err)
+	if err != nil || len(info.Notes) != 1 || info.Losses != nil {
+		t.Fatalf("got %+v, %v", info, err)
+	}
+	want := []DocumentInfo{{Pages: 2}, {Pages: 1, Scanned: true}, {Pages: 1, Scanned: true, Halftone: 1, Advice: info.Notes[0]}}
+	if !slices.Equal(info.Documents, want) {
+		t.Errorf("the documents are %+v", info.Documents)
 	}
 	checkNotes(t, "halftone", info.Notes, "file 3: the image on page 4 is sent in shades of grey")
 }

@@ -94,8 +94,9 @@ type Info struct {
 // DocumentInfo describes the fax pages of one source.
 type DocumentInfo struct {
 	Pages    int
-	Scanned  bool // a page is an image or a scan
-	Halftone int  // the first such page that threshold.Auto took for a photograph, from 1; or 0
+	Scanned  bool   // a page is an image or a scan
+	Halftone int    // the first such page that threshold.Auto took for a photograph, from 1; or 0
+	Advice   string // the element of Info.Notes about that page
 }
 
 // Source is a document to be converted.

@@ -24,11 +24,12 @@ func (p *pageWriter) recordLoss(page int, lost source.Lost) {
 	}
 }
 
-// severity classifies a warning. Only harmless warnings let a fax go out without a question.
+// severity classifies a warning. Only the first two let a fax go out without consent.
 type severity int
 
 const (
 	harmless    severity = iota
+	modeAdvice           // another rendering mode may suit the document better
 	lostContent          // the fax lacks content of the document
 	withdrawn            // the document has content that its author meant to remove
 )
@@ -50,6 +51,8 @@ func (info *Info) addNotes(source int, notes []note) {
 	for _, n := range notes {
 		info.Notes = append(info.Notes, n.text)
 		switch n.severity {
+		case modeAdvice:
+			info.Documents[source].Advice = n.text
 		case lostContent:
 			if info.Losses = append(info.Losses, n.text); info.Loss == "" {
 				info.Loss, info.LossIn = n.text, source
@@ -134,9 +137,6 @@ func scriptOf(r rune) string {
 	return "symbols"
 }
 
-// HalftoneAdvice ends the note about a halftone. A front end that offers the modes itself can omit that note.
-const HalftoneAdvice = "if it is a paper, choose Darker (--image darker)"
-
 // changedPage is a fax page that looks different from its original.
 type changedPage struct {
 	page int // from 1, without a cover page
@@ -153,7 +153,7 @@ func (p *pageWriter) changeNotes() (notes []note) {
 			"if it must be legible, give it a lighter background"
 		illegible = "the writing in an image on %s is too faint for a fax; photograph it in better light"
 		redrawn   = "faint strokes on %s were made black; to keep their greys, choose Photo (--image picture)"
-		halftone  = "the image on %s is sent in shades of grey, like a photograph; " + HalftoneAdvice
+		halftone  = "the image on %s is sent in shades of grey, like a photograph; if it is a paper, choose Darker (--image darker)"
 		cleared   = "a pale pattern or pale writing on %s is left out around the dark text that it crosses; " +
 			"if it matters, choose Darker (--image darker) or Photo (--image picture)"
 		unchanged = "; to send it unchanged, turn enhancement off (--image plain)"
@@ -169,7 +169,7 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		{lostContent, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && !c.Cropped }, obscured},
 		{harmless, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && c.Cropped }, obscured}, // it may be the texture of a desk or seat
 		{harmless, func(c changedPage) bool { return c.Cleared }, cleared},
-		{harmless, func(c changedPage) bool { return c.Halftone }, halftone},
+		{modeAdvice, func(c changedPage) bool { return c.Halftone }, halftone},
 		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white" + unchanged},
 		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed" + unchanged},
 	} {

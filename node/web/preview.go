@@ -8,13 +8,11 @@ import (
 	"mime"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/linetime"
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/modem/tiff"
-	"github.com/faxmesh/faxmesh/node/imaging"
 )
 
 // maxPreviews is the number of recent previews stored per visit.
@@ -102,7 +100,9 @@ func (r *request) preview() error {
 		return adaptError(err)
 	}
 	doc := p.Pages
-	notes := slices.DeleteFunc(slices.Clone(p.Notes), func(note string) bool { return strings.HasSuffix(note, imaging.HalftoneAdvice) })
+	notes := slices.DeleteFunc(slices.Clone(p.Notes), func(note string) bool {
+		return slices.ContainsFunc(p.Documents, func(r fax.Rendering) bool { return r.Advice == note })
+	})
 	redacted := slices.ContainsFunc(o.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkRedact })
 	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only, redacted: redacted})
 	answer := previewResponse{Notes: []string{}, Warnings: len(notes), Pages: sheets("/preview/"+o.ID, doc.Pages), Receivers: len(to), Canvas: p.Canvas}

@@ -56,6 +56,7 @@ func TestBrowserImageModes(t *testing.T) {
 	b.compose("0304", photo)
 	b.awaitText("Is this a paper or a photograph?")
 	b.awaitValue(`[...document.querySelectorAll(".asking img")].filter(img => img.naturalWidth).length`, "2", appearTimeout)
+	b.expect(`document.body.innerText.includes("--image")`, "false")
 	b.auditPage()
 	b.press("#go", "#wrong")
 	b.awaitText("choose Darker or Photo")

@@ -127,6 +127,7 @@ func TestLockedProfileSettings(t *testing.T) {
 		"send.resolution": {"standard", "superfine"}, "send.image": {"text", "plain"}, "send.priority": {"low", "normal"}, "send.at": {"+5h", "+1m"},
 		"send.wait": {"off", "on"}, "send.receipt": {"off", fax.ReceiptText}, "view.columns": {"fax,state", "fax"},
 		"notify.received": {"off", "on"}, "notify.sent": {"off", "on"}, "notify.failed": {"off", "on"}, "notify.page": {"off", "on"}, "notify.each": {"off", "on"},
+		"notify.first-page": {"off", "on"},
 	}
 	lock := []string{"lock"}
 	for _, k := range fax.ProfileKeys() {
@@ -169,7 +170,7 @@ func TestLockedProfileSettings(t *testing.T) {
 	if answer, ok := api("PATCH", "/policy", `{"rules":[{"key":"send.cover","value":""}]}`); ok {
 		t.Errorf("a clerk changes the policy: %s", answer)
 	}
-	for path, want := range map[string]int{"/me": 13, "/new": 3} {
+	for path, want := range map[string]int{"/me": 14, "/new": 3} {
 		if page, _ := roundTrip(t, browser, "GET", base+path, nil); strings.Count(page, "locked by your administrator")+strings.Count(page, "has limited this choice") != want {
 			t.Errorf("%s does not show %d locks:\n%s", path, want, page)
 		}

@@ -171,6 +171,8 @@ func TestPreview(t *testing.T) {
 		{"FAX\rSeiten 1, einschlieBlich Deckblatt\rBetreff Befund \n", "Befund"},
 		{"FAX\rPaginas 3, incluida esta\rAsunto Receta nueva \n", "Receta nueva"},
 		{"FAX\rFrom admin\rPages 2, including this cover page \nThe results have arrived \n", "The results have arrived"},
+		{"West Surgery\rPatient: Ida Maria Berg\rPages 3, including cover\rPlease call us today \n", "Patient: Ida Maria Berg"},
+		{"West Surgery\rRe: your urgent request\rPages 3, including cover\rPlease call us today \n", "Re: your urgent request"},
 		{"Our terms of business\rSubject to change without notice \n", "Our terms of business"},
 	}
 	for i, c := range cases {

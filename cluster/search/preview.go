@@ -53,7 +53,10 @@ func (t Text) Preview() string {
 	var lines []string
 	pages := strings.Split(string(t), "\n")
 	subject := coverSubject(pages[0])
-	pages[0] = coverRows.ReplaceAllString(pages[0], "")
+	rows := coverRows.FindString(pages[0])
+	if !slices.ContainsFunc(strings.Split(rows, string(lineEnd)), hasCue) { // another sender's cover page can have a similar page count
+		pages[0] = pages[0][len(rows):]
+	}
 	for _, page := range pages[:min(len(pages), previewPages)] {
 		lines = append(lines, strings.Split(page, string(lineEnd))...)
 	}
@@ -90,6 +93,10 @@ func (t Text) Preview() string {
 		}
 	}
 	return strings.Join(words[:min(len(words), previewWords)], " ")
+}
+
+func hasCue(line string) bool {
+	return slices.ContainsFunc(previewCues, func(cue *regexp.Regexp) bool { return cue.MatchString(line) })
 }
 
 // isTableHead reports whether a line has only the names of fields, as in "Name First name DOB".

@@ -29,6 +29,7 @@ func (s *Mailer) showFirstPage(ctx context.Context, a delivery.Attempt, m *mailo
 	}
 	if err != nil {
 		s.Log.Warn("the mail about a sent fax lacks its first page", "fax", a.Event.Event.Fax, "err", err)
+		m.Text += "\nThe first page could not be attached.\n"
 		return
 	}
 	m.File, m.FileName = page, "first-page.png"

@@ -305,6 +305,31 @@ func TestBrowserPageFillsPhone(t *testing.T) {
 	}
 }
 
+// TestBrowserPlacesEarlyMark clicks on a page before the server has prepared it for marks.
+func TestBrowserPlacesEarlyMark(t *testing.T) {
+	t.Parallel()
+	ground.Long(t)
+	tab, w := startChromium(t), newWard(t)
+	letter := filepath.Join(t.TempDir(), "form.txt")
+	if err := os.WriteFile(letter, []byte(consentForm), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b := tab(w.url, 1440, 900)
+	b.signIn("clerk", adminPassword)
+	b.compose("0301", letter)
+	w.watchPreviews(b)
+	b.awaitSettled()
+	release := b.holdRequests("*/preview")
+	b.do("choose the tick", chromedp.Click(chromedp.CSS("[data-mark=tick]")))
+	b.dragOver(mouse, "#preview .face", [2]float64{.5, .25})
+	b.expect(`document.querySelector(".mark-layer")`, "null")
+	release()
+	tick := w.awaitMarks(b, 1)[0]
+	if x, y := tick.X+tick.Width/2, tick.Y+tick.Height/2; x < 100 || x > 115 || y < 65 || y > 80 {
+		t.Errorf("the tick is at %v, %v mm, want the middle of the page's upper half", x, y)
+	}
+}
+
 // TestBrowserKeepsMarks scrolls over a redaction, corrects a text, signs two places, and
 // goes on in an older window.
 func TestBrowserKeepsMarks(t *testing.T) {

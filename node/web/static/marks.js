@@ -223,11 +223,23 @@ function addInView() {
 }
 
 let byKeyboard = false; // the tool was chosen by keyboard before the pages were ready
+let earlyClick; // repeats a click on a page that was not yet ready
+
+function keepEarlyClick(e) {
+  const face = e.target.closest(".sheet .face");
+  if (!face || !tool || canvas) return;
+  const before = face.getBoundingClientRect(), x = (e.clientX - before.left) / before.width, y = (e.clientY - before.top) / before.height;
+  earlyClick = () => {
+    const layer = one(".mark-layer", face), box = face.getBoundingClientRect();
+    layer?.dispatchEvent(new MouseEvent("click", { clientX: box.left + x * box.width, clientY: box.top + y * box.height }));
+  };
+}
 
 async function choose(e) {
   const kind = e.target.closest("[data-mark]")?.dataset.mark;
   if (!kind || kind === "signature" && tool !== kind && !await ensureSignature()) return;
   byKeyboard = e.detail === 0;
+  earlyClick = null;
   tool = tool === kind && !byKeyboard ? null : kind;
   active = true;
   select(null);
@@ -309,7 +321,8 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
     if (Math.abs(img.clientWidth / img.clientHeight / ratio - 1) > .1) img.style.aspectRatio = ratio;
   });
   show();
-  if (byKeyboard && tool) addInView();
+  if (earlyClick) earlyClick(); else if (byKeyboard && tool) addInView();
+  earlyClick = null;
 }
 
 function load(text) {
@@ -322,6 +335,7 @@ function load(text) {
 
 if (tools) {
   tools.addEventListener("click", choose);
+  document.addEventListener("click", keepEarlyClick);
   document.addEventListener("click", async e => {
     if (e.detail > 1 && e.target.closest("#fax-back, #go")) e.preventDefault(); // the button has just taken the place of Sign
     const run = edits[e.target.closest("[data-edit]")?.dataset.edit];

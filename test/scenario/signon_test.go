@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os/user"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -118,6 +119,7 @@ func TestDirectorySignOn(t *testing.T) {
 	}
 	checkSystemLogin(t, l, server, west)
 	checkLink(t, l, west)
+	checkUnknownGroup(t, l, chief)
 
 	// South takes over the synchronization, and a leaver's session ends.
 	leaver, stayer := west.login(t, "p5", directorytest.Password), west.login(t, "p6", directorytest.Password)
@@ -147,6 +149,20 @@ func (l *lab) fingerprint(t *testing.T, n *node) (fingerprint string) {
 	c := must(clientlib.Dial(t.Context(), []string{n.clientAddr}, clientlib.Options{Program: "scenario", OnFirstUse: func(f string) error { fingerprint = f; return nil }}))(t)
 	c.Close()
 	return fingerprint
+}
+
+// checkUnknownGroup mistypes a mapped group, and corrects it. The administrator must be logged in.
+func checkUnknownGroup(t *testing.T, l *lab, admin *clientlib.Client) {
+	t.Helper()
+	raised := func() bool {
+		return slices.ContainsFunc(must(admin.Alarms(t.Context()))(t), func(a fax.Alarm) bool {
+			return a.Ended == 0 && strings.Contains(a.Text, `no group "Wrad 4"`)
+		})
+	}
+	l.mustRun(t, "faxmesh", "admin", "setting", "set", "sign-on-departments", "Ward 3 = wards; Wrad 4 = wards")
+	waitUntil(t, "an alarm names the unknown group", signOnLimit, raised)
+	l.mustRun(t, "faxmesh", "admin", "setting", "set", "sign-on-departments", "Ward 3 = wards")
+	waitUntil(t, "the alarm has ended", signOnLimit, func() bool { return !raised() })
 }
 
 // checkLink gives person 8 a local account that has a fax. The administrator must be logged in.

@@ -127,7 +127,7 @@ var storageKeys = []Key{
 		Kind:    Flag,
 		Default: "1",
 		Help: "0: other sites send this server no copies of their documents to keep. " +
-			"Leave it at 1 on servers at two sites or more.",
+			"At least two sites must keep it at 1.",
 	},
 	{
 		Section: "STORAGE",

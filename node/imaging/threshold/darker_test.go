@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // inkGain returns how much blacker b is on the strokes of writing than beside them, within box.
@@ -63,6 +64,7 @@ func TestDarkerDrawsNoNoise(t *testing.T) {
 // TestDarkerRevealsNoRedaction covers a line of a page, and compares the ink on its strokes with the ink between them.
 // Each cover is nearly black or leaves at most 8 grey levels of contrast, which a reader of the source would not see.
 func TestDarkerRevealsNoRedaction(t *testing.T) {
+	ground.Long(t)
 	secret := paper(900, 700, 255)
 	secret.write(220, 330, 680, 360, 0)
 	covers := []struct {

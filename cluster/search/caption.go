@@ -27,6 +27,7 @@ type Caption struct{ Heading, Person string }
 // with the nearest heading between the letterhead and the person. It is zero unless the text has both.
 func (t Text) Caption() Caption {
 	pages := strings.Split(string(t), "\n")
+	subject, _ := cutCover(pages[0])
 	for _, cue := range previewCues {
 		for _, page := range pages[:min(len(pages), previewPages)] {
 			lines := strings.Split(page, string(lineEnd))
@@ -34,7 +35,7 @@ func (t Text) Caption() Caption {
 			if at < 0 {
 				continue
 			}
-			c := Caption{Heading: cmp.Or(coverSubject(pages[0]), headingAbove(lines, at)), Person: valueAfter(fieldLabel, lines[at:])}
+			c := Caption{Heading: cmp.Or(subject, headingAbove(lines, at)), Person: valueAfter(fieldLabel, lines[at:])}
 			if c.Heading == "" || c.Person == "" || isBatch(pages, cue) {
 				return Caption{}
 			}

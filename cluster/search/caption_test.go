@@ -13,6 +13,8 @@ func TestCaption(t *testing.T) {
 		"診療情報提供書\r患者氏名：山田 花子 \n":                                                                         {"診療情報提供書", "山田 花子"},
 		"FAX\rPages 2, including this cover page\rSubject Urgent referral \nNotes\rPatient: Ida Berg \n": {"Urgent referral", "Ida Berg"},
 
+		"Referral\rPatient: Eva Holm\rPages 3, including cover\rSubject to confidentiality \n": {"Referral", "Eva Holm"},
+
 		letterhead + "Dear colleague\rPatient: Ida Berg \n":   {},
 		letterhead + "West Surgery\rRe: Ida Berg \n":          {},
 		"Referral\rPatient: Ida Berg \nPatient: Eva Novak \n": {},

@@ -30,14 +30,15 @@ var subjectCue = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\
 // follow. Its labels have no colons, and its lines end with lineEnd.
 var coverRows = regexp.MustCompile(`^.*?\r(?:Pages|Seiten|P.ginas|枚 ?数) *\d+ ?(?:[,.] ?\pL|枚)[^\r]*(?:\r\W*(?:Subject|Betreff|Objet|Asunto|件 ?名) +([^\r]+))?`)
 
-// coverSubject returns the first words of the subject if page is the built-in cover page, or else "".
-func coverSubject(page string) string {
+// cutCover returns the first words of the subject and the text below it, if page is the built-in cover page.
+// Otherwise it returns "" and page. Another sender's cover page can have a similar page count, but its labels are cues.
+func cutCover(page string) (subject, rest string) {
 	m := coverRows.FindStringSubmatch(page)
-	if m == nil {
-		return ""
+	if m == nil || slices.ContainsFunc(strings.Split(m[0], string(lineEnd)), hasCue) {
+		return "", page
 	}
 	words := strings.Fields(m[1])
-	return strings.Join(words[:min(len(words), previewWords)], " ")
+	return strings.Join(words[:min(len(words), previewWords)], " "), page[len(m[0]):]
 }
 
 // contactLine matches the line of a letterhead that has the sender's telephone or fax number.
@@ -52,11 +53,8 @@ var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(
 func (t Text) Preview() string {
 	var lines []string
 	pages := strings.Split(string(t), "\n")
-	subject := coverSubject(pages[0])
-	rows := coverRows.FindString(pages[0])
-	if !slices.ContainsFunc(strings.Split(rows, string(lineEnd)), hasCue) { // another sender's cover page can have a similar page count
-		pages[0] = pages[0][len(rows):]
-	}
+	subject, rest := cutCover(pages[0])
+	pages[0] = rest
 	for _, page := range pages[:min(len(pages), previewPages)] {
 		lines = append(lines, strings.Split(page, string(lineEnd))...)
 	}

@@ -305,11 +305,15 @@ func TestBrowserPageFillsPhone(t *testing.T) {
 	}
 }
 
-// TestBrowserPlacesEarlyMark clicks on a page before the server has prepared it for marks.
-func TestBrowserPlacesEarlyMark(t *testing.T) {
+// TestBrowserFadesUnreadyPages checks that a page looks ready for a mark only if a click would place one.
+func TestBrowserFadesUnreadyPages(t *testing.T) {
 	t.Parallel()
 	ground.Long(t)
 	tab, w := startChromium(t), newWard(t)
+	const signature, opacity = "Clerk\n", `getComputedStyle(document.querySelector("#preview .face")).opacity`
+	if err := w.clerk.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
+		t.Fatal(err)
+	}
 	letter := filepath.Join(t.TempDir(), "form.txt")
 	if err := os.WriteFile(letter, []byte(consentForm), 0o600); err != nil {
 		t.Fatal(err)
@@ -318,15 +322,15 @@ func TestBrowserPlacesEarlyMark(t *testing.T) {
 	b.signIn("clerk", adminPassword)
 	b.compose("0301", letter)
 	w.watchPreviews(b)
-	b.awaitSettled()
-	release := b.holdRequests("*/preview")
-	b.do("choose the tick", chromedp.Click(chromedp.CSS("[data-mark=tick]")))
-	b.dragOver(mouse, "#preview .face", [2]float64{.5, .25})
-	b.expect(`document.querySelector(".mark-layer")`, "null")
-	release()
-	tick := w.awaitMarks(b, 1)[0]
-	if x, y := tick.X+tick.Width/2, tick.Y+tick.Height/2; x < 100 || x > 115 || y < 65 || y > 80 {
-		t.Errorf("the tick is at %v, %v mm, want the middle of the page's upper half", x, y)
+	for i, c := range []struct{ tool, slow string }{{"tick", "*/preview"}, {"signature", "*/me/signature.png"}} {
+		release := b.holdRequests(c.slow)
+		b.do("choose "+c.tool, chromedp.Click(chromedp.CSS("[data-mark="+c.tool+"]")))
+		w.awaitScript(b, opacity, "0.15")
+		b.awaitText("Preparing the preview")
+		release()
+		w.awaitScript(b, opacity, "1")
+		b.dragOver(mouse, "#preview .face", [2]float64{.5, .1 + .15*float64(i)})
+		w.awaitMarks(b, i+1)
 	}
 }
 

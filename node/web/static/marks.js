@@ -13,6 +13,7 @@ const clamp = (value, low, high) => Math.round(Math.max(low, Math.min(high, valu
 const hasText = mark => "text" in mark;
 
 let marks = [], tool, selected, canvas, failure = "", notice = "", active = false;
+let checkingSignature = false;
 const handles = new Map(); // from a mark to its button
 
 const complete = () => marks.filter(mark => !hasText(mark) || mark.text.trim());
@@ -21,6 +22,7 @@ const layerOf = mark => one(`.mark-layer[data-page="${mark.page}"]`);
 const shifted = () => !!canvas && !!form.marks.value && canvas.basis !== form.basis.value;
 const tallness = mark => mark.height * (mark.lines ?? 1);
 const places = () => marks.filter(mark => mark.kind === "sign-here");
+const preparing = () => checkingSignature || !!tool && !canvas && !failure; // a click on a page would place nothing
 const reading = () => !!one(".workbar.reading");
 const toolButton = kind => one(`[data-mark=${kind}]`, tools);
 
@@ -30,8 +32,8 @@ let current, typedInto;
 
 function hint() {
   if (failure) return failure;
+  if (preparing() || active && !canvas) return t("Preparing the preview…");
   if (!active) return "";
-  if (!canvas) return t("Preparing the preview…");
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
   if (notice) return notice;
   if (marks.some(mark => mark.by)) return t("Signed by a colleague. Changing the pages, recipients or cover text removes the signature.");
@@ -44,6 +46,7 @@ function show() {
   all("[data-mark]", tools).forEach(button => { button.ariaPressed = button.dataset.mark === tool; });
   document.body.dataset.tool = tool ?? "";
   document.body.classList.toggle("marking", active);
+  document.body.classList.toggle("preparing", preparing());
   document.body.classList.toggle("unsigned", places().length > 0);
   one("#mark-hint").textContent = hint();
   one("#mark-hint").className = failure || notice || shifted() ? "error" : "";
@@ -223,23 +226,20 @@ function addInView() {
 }
 
 let byKeyboard = false; // the tool was chosen by keyboard before the pages were ready
-let earlyClick; // repeats a click on a page that was not yet ready
 
-function keepEarlyClick(e) {
-  const face = e.target.closest(".sheet .face");
-  if (!face || !tool || canvas) return;
-  const before = face.getBoundingClientRect(), x = (e.clientX - before.left) / before.width, y = (e.clientY - before.top) / before.height;
-  earlyClick = () => {
-    const layer = one(".mark-layer", face), box = face.getBoundingClientRect();
-    layer?.dispatchEvent(new MouseEvent("click", { clientX: box.left + x * box.width, clientY: box.top + y * box.height }));
-  };
+async function checkSignature() {
+  checkingSignature = true;
+  show();
+  const exists = await ensureSignature();
+  checkingSignature = false;
+  show();
+  return exists;
 }
 
 async function choose(e) {
   const kind = e.target.closest("[data-mark]")?.dataset.mark;
-  if (!kind || kind === "signature" && tool !== kind && !await ensureSignature()) return;
+  if (!kind || kind === "signature" && tool !== kind && !await checkSignature()) return;
   byKeyboard = e.detail === 0;
-  earlyClick = null;
   tool = tool === kind && !byKeyboard ? null : kind;
   active = true;
   select(null);
@@ -321,8 +321,7 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
     if (Math.abs(img.clientWidth / img.clientHeight / ratio - 1) > .1) img.style.aspectRatio = ratio;
   });
   show();
-  if (earlyClick) earlyClick(); else if (byKeyboard && tool) addInView();
-  earlyClick = null;
+  if (byKeyboard && tool) addInView();
 }
 
 function load(text) {
@@ -335,7 +334,6 @@ function load(text) {
 
 if (tools) {
   tools.addEventListener("click", choose);
-  document.addEventListener("click", keepEarlyClick);
   document.addEventListener("click", async e => {
     if (e.detail > 1 && e.target.closest("#fax-back, #go")) e.preventDefault(); // the button has just taken the place of Sign
     const run = edits[e.target.closest("[data-edit]")?.dataset.edit];

@@ -311,9 +311,6 @@ func TestBrowserFadesUnreadyPages(t *testing.T) {
 	ground.Long(t)
 	tab, w := startChromium(t), newWard(t)
 	const signature, opacity = "Clerk\n", `getComputedStyle(document.querySelector("#preview .face")).opacity`
-	if err := w.clerk.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
-		t.Fatal(err)
-	}
 	letter := filepath.Join(t.TempDir(), "form.txt")
 	if err := os.WriteFile(letter, []byte(consentForm), 0o600); err != nil {
 		t.Fatal(err)
@@ -322,16 +319,32 @@ func TestBrowserFadesUnreadyPages(t *testing.T) {
 	b.signIn("clerk", adminPassword)
 	b.compose("0301", letter)
 	w.watchPreviews(b)
-	for i, c := range []struct{ tool, slow string }{{"tick", "*/preview"}, {"signature", "*/me/signature.png"}} {
-		release := b.holdRequests(c.slow)
-		b.do("choose "+c.tool, chromedp.Click(chromedp.CSS("[data-mark="+c.tool+"]")))
-		w.awaitScript(b, opacity, "0.15")
-		b.awaitText("Preparing the preview")
-		release()
-		w.awaitScript(b, opacity, "1")
-		b.dragOver(mouse, "#preview .face", [2]float64{.5, .1 + .15*float64(i)})
-		w.awaitMarks(b, i+1)
+	choose := func(tool string) {
+		t.Helper()
+		b.do("choose "+tool, chromedp.Click(chromedp.CSS("[data-mark="+tool+"]")))
 	}
+
+	release := b.holdRequests("*/preview")
+	choose("signature")
+	b.do("wait for the dialog", chromedp.WaitVisible(chromedp.CSS("#signature canvas")))
+	w.awaitScript(b, opacity, "0.15")
+	b.keys(kb.Escape)
+	w.awaitScript(b, "document.body.dataset.tool", "")
+	choose("tick")
+	w.awaitScript(b, opacity, "0.15")
+	release()
+	w.awaitScript(b, opacity, "1")
+	b.dragOver(mouse, "#preview .face", [2]float64{.5, .1})
+	w.awaitMarks(b, 1)
+
+	if err := w.clerk.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
+		t.Fatal(err)
+	}
+	release = b.holdRequests("*/me/signature.png")
+	choose("signature")
+	b.dragOver(mouse, "#preview .face", [2]float64{.5, .25})
+	release()
+	w.awaitMarks(b, 2)
 }
 
 // TestBrowserKeepsMarks scrolls over a redaction, corrects a text, signs two places, and

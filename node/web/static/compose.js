@@ -160,6 +160,7 @@ if (form) {
     const answer = await request("/preview", { method: "POST", body: data }).catch(() => null);
     const body = await (answer?.ok ? answer.json() : answer?.text())?.catch(() => undefined);
     if (mine !== drawn) return;
+    if (body === undefined && form.markable) previewed({ error: t("The server is not responding. Please try again in a moment; your input is kept.") });
     if (body === undefined) return check(ids); // sending reports the cause
     if (offerSheets(data, answer, ids)) { form.dispatchEvent(new Event("warned")); return look(); }
     const discarded = refused && answer.status === 404;

@@ -13,7 +13,6 @@ const clamp = (value, low, high) => Math.round(Math.max(low, Math.min(high, valu
 const hasText = mark => "text" in mark;
 
 let marks = [], tool, selected, canvas, failure = "", notice = "", active = false;
-let checkingSignature = false;
 const handles = new Map(); // from a mark to its button
 
 const complete = () => marks.filter(mark => !hasText(mark) || mark.text.trim());
@@ -22,7 +21,6 @@ const layerOf = mark => one(`.mark-layer[data-page="${mark.page}"]`);
 const shifted = () => !!canvas && !!form.marks.value && canvas.basis !== form.basis.value;
 const tallness = mark => mark.height * (mark.lines ?? 1);
 const places = () => marks.filter(mark => mark.kind === "sign-here");
-const preparing = () => checkingSignature || !!tool && !canvas && !failure; // a click on a page would place nothing
 const reading = () => !!one(".workbar.reading");
 const toolButton = kind => one(`[data-mark=${kind}]`, tools);
 
@@ -32,8 +30,8 @@ let current, typedInto;
 
 function hint() {
   if (failure) return failure;
-  if (preparing() || active && !canvas) return t("Preparing the preview…");
   if (!active) return "";
+  if (!canvas) return t("Preparing the preview…");
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
   if (notice) return notice;
   if (marks.some(mark => mark.by)) return t("Signed by a colleague. Changing the pages, recipients or cover text removes the signature.");
@@ -46,7 +44,6 @@ function show() {
   all("[data-mark]", tools).forEach(button => { button.ariaPressed = button.dataset.mark === tool; });
   document.body.dataset.tool = tool ?? "";
   document.body.classList.toggle("marking", active);
-  document.body.classList.toggle("preparing", preparing());
   document.body.classList.toggle("unsigned", places().length > 0);
   one("#mark-hint").textContent = hint();
   one("#mark-hint").className = failure || notice || shifted() ? "error" : "";
@@ -227,23 +224,29 @@ function addInView() {
 
 let byKeyboard = false; // the tool was chosen by keyboard before the pages were ready
 
-async function checkSignature() {
-  checkingSignature = true;
-  show();
-  const exists = await ensureSignature();
-  checkingSignature = false;
-  show();
-  return exists;
-}
-
-async function choose(e) {
+function choose(e) {
   const kind = e.target.closest("[data-mark]")?.dataset.mark;
-  if (!kind || kind === "signature" && tool !== kind && !await checkSignature()) return;
+  if (!kind) return;
+  const needsSignature = kind === "signature" && tool !== kind;
   byKeyboard = e.detail === 0;
   tool = tool === kind && !byKeyboard ? null : kind;
   active = true;
   select(null);
   if (!canvas) commit(); else if (byKeyboard) addInView();
+  if (needsSignature) requireSignature();
+}
+
+// requireSignature asks for a signature if the user has none. The tool already works meanwhile, so that no click is lost.
+async function requireSignature() {
+  const exists = await ensureSignature();
+  const own = marks.filter(mark => mark.kind === "signature" && !mark.by);
+  if (!exists) {
+    marks = marks.filter(mark => !own.includes(mark));
+    tool = null;
+    select(null);
+    toolButton("signature").focus();
+  }
+  if (own.length) commit(); // their preview may have preceded the signature
 }
 
 // sign signs the first open place, and scrolls to the next.

@@ -332,6 +332,7 @@ func TestBrowserFadesUnreadyPages(t *testing.T) {
 	w.awaitScript(b, "document.body.dataset.tool", "")
 	choose("tick")
 	w.awaitScript(b, opacity, "0.15")
+	choose("tick") // an impatient second press keeps the tool
 	release()
 	w.awaitScript(b, opacity, "1")
 	b.dragOver(mouse, "#preview .face", [2]float64{.5, .1})

@@ -229,7 +229,7 @@ function choose(e) {
   if (!kind) return;
   const needsSignature = kind === "signature" && tool !== kind;
   byKeyboard = e.detail === 0;
-  tool = tool === kind && !byKeyboard ? null : kind;
+  tool = tool === kind && !byKeyboard && canvas ? null : kind; // before the pages are ready, a second press retries
   active = true;
   select(null);
   if (!canvas) commit(); else if (byKeyboard) addInView();

@@ -237,6 +237,7 @@ func TestDamagedTestPageIsNotFiled(t *testing.T) {
 
 func TestProofOfAModem(t *testing.T) {
 	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
+		waitFor(t, "both lines are published", func() bool { return len(w.nodes["north"].Cluster().Presence().Lines()) == 2 })
 		o := &trunkOffice{testCluster: w, admin: w.login("north", "admin")}
 		if _, err := o.admin.ProveLine(t.Context(), "", "0102"); fax.KindOf(err) != fax.Invalid {
 			t.Errorf("one of two lines was chosen: %v", err)

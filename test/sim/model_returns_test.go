@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -27,6 +28,35 @@ func TestModelReturns(t *testing.T) {
 	if len(r.faults) > 0 || returned != 4 {
 		t.Errorf("faults: %v; %d returns were checked, want 4\n%s", r.faults, returned, r)
 	}
+}
+
+// TestModelReturnsToAsker lets somebody leave whom leo, who is in no department, has asked about such a fax.
+func TestModelReturnsToAsker(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	const kim, leo = 4, 5 // among the possible leavers
+	r := play(t, layouts[2], []step{
+		{action: &action{do: (*world).giveFinishedFax}, who: leo},
+		{action: &action{do: (*world).askLeaver}, who: kim},
+		{action: &action{do: (*world).block}, who: kim},
+	})
+	if len(r.faults) > 0 || !strings.Contains(r.String(), "has returned to leo") {
+		t.Errorf("faults: %v; want none, and a return to leo\n%s", r.faults, r)
+	}
+}
+
+// askLeaver lets the colleague who got a fax last ask a possible leaver about it.
+func (w *world) askLeaver(s step) {
+	w.settle()
+	h, asked := w.findFax(step{}), w.employed[pick(accountNames[6:], s.who)]
+	asker := h.view.as(recent(h.handovers, 0).to)
+	visit, err := h.view.host.node.Desk().Login(w.within(), fax.Login{Account: asker.person.name, Password: asker.person.password()})
+	w.must("log in", err)
+	defer visit.Close(true)
+	request := fax.TaskRequest{Fax: h.fax.ID, Action: fax.ActionAsk, List: fax.ListVisible, Accounts: []string{asked.name}, Confirm: true}
+	c := asker.act(fmt.Sprintf("asks %v about %s", asked, h.name), func(ctx context.Context) error { return visit.Act(ctx, request) })
+	h.noteHolder(c, asked)
+	h.noteTaskMoved(c)
 }
 
 // giveFinishedFax gives a possible leaver a fax that the pharmacy and the wards have finished.
@@ -67,9 +97,13 @@ func (s *session) dismiss(p *person, what string, request func(context.Context) 
 		if len(departments) == 0 {
 			continue
 		}
-		w.tell("%s must return to %v", a.name, departments)
 		want := maps.Clone(before[a])
 		delete(want, p)
+		if after[a] != nil && maps.Equal(after[a], want) && s.returnedToAsker(a, p) {
+			a.in(p).change(c, "remove", false)
+			continue
+		}
+		w.tell("%s must return to %v", a.name, departments)
 		for _, d := range departments {
 			want[d] = fax.TrayOpen
 			a.noteReturn(c, p, d, false)
@@ -79,6 +113,28 @@ func (s *session) dismiss(p *person, what string, request func(context.Context) 
 		}
 	}
 	return c
+}
+
+// returnedToAsker reports whether a colleague who has sent a to p now holds it as a task that p has returned.
+// TestModelTasks checks which asker that must be.
+func (s *session) returnedToAsker(a *arrival, p *person) bool {
+	w := s.w
+	received, _, err := s.list(fax.Query{Drawer: fax.Received})
+	w.must("list the faxes", err)
+	i := slices.IndexFunc(received, func(f fax.ReceivedFax) bool { return w.arrivalOf(&f) == a })
+	visit, err := s.host.node.Desk().Login(w.within(), fax.Login{Account: s.person.name, Password: s.person.password()})
+	w.must("log in", err)
+	defer visit.Close(true)
+	work, err := visit.Work(w.within(), fax.ListVisible, received[i].ID, "")
+	w.must("open "+a.name, err)
+	for _, t := range work.Tasks {
+		sent := func(g gift) bool { return g.to == p && g.by.name == t.Holder }
+		if t.Turn.Reason == fax.TurnReturned && t.Turn.By == p.name && slices.ContainsFunc(a.handovers, sent) {
+			w.tell("%s has returned to %s", a.name, t.Holder)
+			return true
+		}
+	}
+	return false
 }
 
 // A holding has the tray of one fax in each cabinet that holds it.

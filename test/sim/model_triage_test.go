@@ -329,8 +329,20 @@ func (w *world) split(s step) {
 		if p != admin && len(f.all) == 0 { // never given the fax, though it may list a leaver of the same name
 			continue
 		}
-		part.in(p).change(part.call, "add", p != admin && (!part.call.informed || !slices.Contains(h.view.holdersOf(&h.fax), p)))
+		inherits := part.call.informed && slices.Contains(h.view.holdersOf(&h.fax), p) && !h.isFormerOutsider(p)
+		part.in(p).change(part.call, "add", p != admin && !inherits)
 	}
+}
+
+// isFormerOutsider reports whether p is a colleague of the user who was sent the fax, is in none of its departments
+// and has finished it; an excerpt may have inherited such people. They get a part only as askers of the user, which
+// TestModelTasks checks.
+func (h *handle) isFormerOutsider(p *person) bool {
+	finished := func(holder fax.Holder) bool { return holder.Name == p.name && holder.Tray != fax.TrayOpen }
+	hasFax := func(d *person) bool { return slices.Contains(h.view.holdersOf(&h.fax), d) }
+	wasSent := h.id != "" || slices.ContainsFunc(h.handovers, func(g gift) bool { return g.to == p })
+	isOutsider := !p.department && wasSent && !slices.ContainsFunc(h.view.departmentsOf(p), hasFax)
+	return p != h.user.person && isOutsider && slices.ContainsFunc(h.fax.AllHolders(), finished)
 }
 
 func (w *world) rotate(s step) {

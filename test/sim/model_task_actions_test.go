@@ -58,7 +58,7 @@ func (w *world) actOnTask(s step) {
 		h.comments[r.Text].change(c, "add", false)
 	}
 	if r.Action == fax.ActionDone {
-		h.closed = h.closed || !work.DoneReturns && (r.Text == "" || !isAsked(work))
+		h.closed = h.closed || !work.DoneReturns && (r.Text == "" || !h.isAsked(work))
 	} else {
 		h.noteHolder(c, receiver)
 	}
@@ -114,8 +114,12 @@ func (w *world) findHanded(s step) *handle {
 }
 
 // isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.
-func isAsked(work fax.Work) bool {
-	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && len(t.Askers) > 0 && !t.HandedOver })
+// An asker from whom a personal fax was taken back waits no longer.
+func (h *handle) isAsked(work fax.Work) bool {
+	waits := func(asker string) bool {
+		return len(h.fax.Departments) > 0 || asker == admin.name || fax.Names(h.fax.Assigned, asker)
+	}
+	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && !t.HandedOver && slices.ContainsFunc(t.Askers, waits) })
 }
 
 // noteHolder records that c may have assigned the fax to p, or to a namesake of whom the node learned meanwhile.

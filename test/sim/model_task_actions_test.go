@@ -114,10 +114,11 @@ func (w *world) findHanded(s step) *handle {
 }
 
 // isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.
-// An asker from whom a personal fax was taken back waits no longer.
+// Nobody waits if the asker lacks the fax, and no department with staff has it.
 func (h *handle) isAsked(work fax.Work) bool {
+	isTeam := func(holder fax.Holder) bool { return holder.Department && !holder.Absent }
 	waits := func(asker string) bool {
-		return len(h.fax.Departments) > 0 || asker == admin.name || fax.Names(h.fax.Assigned, asker)
+		return slices.ContainsFunc(h.fax.AllHolders(), isTeam) || asker == admin.name || fax.Names(h.fax.Assigned, asker)
 	}
 	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && !t.HandedOver && slices.ContainsFunc(t.Askers, waits) })
 }

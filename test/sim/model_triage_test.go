@@ -248,7 +248,7 @@ func (w *world) putAway(s step) {
 		h.in(admin).change(c, "give", true)
 		h.deleted.change(c, "add", true) // if nobody else has it
 	case fax.ActionDone, fax.ActionReopen:
-		waiting := h.waitingFor(p, true)
+		waiting := h.waitingFor(p)
 		h.move(c, action, func(in *person) bool { return in == p || w.wasMember[membership{in, p}] || waiting[in] },
 			func(in *person) bool {
 				return in == p || c.shared != 0 && slices.Contains(h.view.departmentsOf(p), in) && !waiting[in]

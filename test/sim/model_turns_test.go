@@ -19,8 +19,8 @@ const (
 )
 
 // waitingFor returns the cabinets that may wait for p because of a handover: those of the givers and of their
-// departments. With chain, it adds those that wait for the givers.
-func (h *handle) waitingFor(p *person, chain bool) map[*person]bool {
+// departments, and those that wait for the givers.
+func (h *handle) waitingFor(p *person) map[*person]bool {
 	waiting, colleagues := map[*person]bool{}, []string{p.name}
 	for i := 0; i < len(colleagues); i++ {
 		for _, g := range h.handovers {
@@ -31,9 +31,7 @@ func (h *handle) waitingFor(p *person, chain bool) map[*person]bool {
 			for in := range h.cabinets {
 				waiting[in] = waiting[in] || h.view.w.wasMember[membership{in, g.by}]
 			}
-			if chain {
-				colleagues = append(colleagues, g.by.name)
-			}
+			colleagues = append(colleagues, g.by.name)
 		}
 	}
 	return waiting
@@ -45,7 +43,7 @@ func (h *handle) bringBack(c *write) {
 	if c != nil && slices.ContainsFunc(h.handovers, fromAdmin) {
 		h.returnedToAdmin = true
 	}
-	for in, waits := range h.waitingFor(h.user.person, false) {
+	for in, waits := range h.waitingFor(h.user.person) {
 		if waits && in.department {
 			h.in(in).change(c, fax.ActionReopen, true)
 		} else if waits {

@@ -22,7 +22,10 @@ type WithdrawFax struct {
 	Release bool `msgpack:"rl,omitempty"`
 }
 
-func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
+func (c WithdrawFax) apply(d *delta) (*fax.Job, error) { return c.withdraw(d, c.guests(d)) }
+
+// withdraw is apply with the guests that dismissGuests may remove.
+func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
@@ -57,6 +60,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		}
 		d.unassignDepartment(f, i)
 	}
+	gone = append(gone, d.dismissGuests(f, guests)...)
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
@@ -70,6 +74,31 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		d.notify(o, f.event(fax.EventAssigned, c.Node, c.At))
 	}
 	return nil, nil
+}
+
+// guests returns the people who have the fax only because they were asked or have taken it, if c withdraws a task.
+func (c WithdrawFax) guests(d *delta) []owner {
+	f := load[receivedRecord](d, inReceived, c.ID)
+	if f == nil || !c.Reopen || !d.usesRevision9() {
+		return nil
+	}
+	g := d.attendance().graphOf(f)
+	withdrawn := func(t turnMark) bool { return fax.Names(recipientLabels(c.Accounts, c.Departments), t.Owner.label()) }
+	if !slices.ContainsFunc(g.turns, withdrawn) {
+		return nil
+	}
+	return union(g.outsiders(), filter(filter(f.recipients(), owner.isPerson), f.hasAsMember))
+}
+
+// dismissGuests takes f from guests if only they are left and none has a task, and returns them. Nobody has
+// finished the withdrawn task, so f must become unassigned. The caller must store f.
+func (d *delta) dismissGuests(f *receivedRecord, guests []owner) []owner {
+	isHome := func(o owner) bool { return !containsOwner(guests, o) }
+	left := f.recipients()
+	if len(left) == 0 || slices.ContainsFunc(left, isHome) || len(d.attendance().receivedTurns(f)) > 0 {
+		return nil
+	}
+	return d.unassign(f, left...)
 }
 
 // reopenReleased opens f again where it came from, if a person gives back a task and the fax is closed there.

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -41,6 +42,16 @@ func TestOutsiders(t *testing.T) {
 		{"clerk ask doctor, clerk split, clerk pass-on lab, tech withdraw doctor, " + part, doctor, "clerk other"},
 		{"open private, clerk ask doctor, clerk split, admin withdraw doctor, " + part, "clerk reader", "clerk"},
 
+		// Taking back the last task. The reader sees all received faxes, and so has the unassigned ones.
+		{"clerk take, other take anyway, admin withdraw other, admin withdraw @ward", "reader", "reader"},
+		{answered + ", admin withdraw @ward", "reader", "reader"},
+		{"open private, " + answered + ", admin withdraw clerk", "reader", "reader"},
+		{"clerk take, admin withdraw @ward", "clerk reader", "clerk"},
+		{"clerk ask doctor, admin withdraw @ward, doctor hand-over expert, doctor undo", "doctor reader", "doctor"},
+		{"clerk ask doctor, admin withdraw @ward, doctor hand-over expert, admin withdraw expert", "reader", "reader"},
+		{answered + ", clerk done, admin withdraw @ward", "doctor reader", "nobody"},
+		{"open both, tech done, admin withdraw @ward", "tech reader", "nobody"},
+
 		// Passing on
 		{answered + ", clerk pass-on lab", "tech reader", "tech"},
 		{"clerk ask doctor, clerk pass-on lab", "doctor tech reader", "doctor tech (tech)"},
@@ -53,7 +64,7 @@ func TestOutsiders(t *testing.T) {
 				if got := strings.Join(w.readers(), " "); got != c.readers {
 					t.Errorf("the readers are %q, want %q", got, c.readers)
 				}
-				if got := w.lists(); got != c.lists && c.lists != "" {
+				if got := cmp.Or(w.lists(), "nobody"); got != c.lists && c.lists != "" {
 					t.Errorf("listed for %q, want %q", got, c.lists)
 				}
 			})

@@ -209,9 +209,21 @@ func (w *world) withdraw(s step) {
 	}
 	from := pick(h.view.holdersOf(&h.fax), s.how)
 	accounts, departments := names([]*person{from})
-	h.changeFor(h.view.act(fmt.Sprintf("withdraws %s from %v", h.name, from), func(ctx context.Context) error {
+	c := h.view.act(fmt.Sprintf("withdraws %s from %v", h.name, from), func(ctx context.Context) error {
 		return h.view.Withdraw(ctx, h.fax.ID, accounts, departments)
-	}), "remove", from)
+	})
+	h.changeFor(c, "remove", from)
+	stays := func(holder fax.Holder) bool {
+		return holder.Name != from.name && (holder.Department || holder.Tray == fax.TrayOpen)
+	}
+	if c == nil || c.informed && slices.ContainsFunc(h.fax.AllHolders(), stays) {
+		return
+	}
+	for p, in := range h.cabinets { // with the last task, those who only took it or were asked lose the fax too
+		if p != admin && !p.department && len(in.all) > 0 {
+			in.change(c, "remove", true)
+		}
+	}
 }
 
 // triage applies a triage action. It returns nil if the action was refused or changed nothing.

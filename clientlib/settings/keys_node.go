@@ -203,7 +203,7 @@ var nodeKeys = []Key{
 		Live:    true,
 		Help: "Kilobits per second that the site may use, in each direction, " +
 			"to exchange documents and snapshots with other sites and the object store; 0: no limit. " +
-			"Transfers leave room for calls without it.",
+			"Even without a limit, transfers leave room for calls.",
 	},
 	{
 		Section: "NETWORK",

@@ -103,7 +103,7 @@ var webKeys = []Key{
 		Widens:  true,
 		Live:    true,
 		Help: "1: obtain a Let's Encrypt certificate for the host name in URL. " +
-			"Another host name may be given instead. Port 443 of that name must reach this server.",
+			"For another host name, enter that name instead of 1. Port 443 of that name must reach this server.",
 	},
 	{
 		Section: "WEB",

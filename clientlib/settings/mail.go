@@ -46,7 +46,7 @@ var mailKeys = []Key{
 		Scope:   OfCluster,
 		Live:    true,
 		Help: "Sender of outgoing mail, as ADDRESS or NAME <ADDRESS>. " +
-			"It may be MAILBOX, which then receives the bounces, but no other fax address.",
+			"It may be MAILBOX, which then receives the bounces. It cannot be an address in DOMAIN.",
 	},
 	{
 		Section: "MAIL",
@@ -210,8 +210,8 @@ var mailKeys = []Key{
 		High:    253,
 		Scope:   OfCluster,
 		Live:    true,
-		Help: "Who verifies the senders in the mailbox: the server name that starts Authentication-Results, " +
-			"microsoft, or mailbox if the mailbox accepts only authenticated senders.",
+		Help: "Who verifies the senders in the mailbox. Enter the server name that starts Authentication-Results, " +
+			"or the word microsoft, or the word mailbox if the mailbox accepts only authenticated senders.",
 	},
 	{
 		Section: "MAIL",

@@ -24,7 +24,7 @@ type WithdrawFax struct {
 
 func (c WithdrawFax) apply(d *delta) (*fax.Job, error) { return c.withdraw(d, c.guests(d)) }
 
-// withdraw is apply with the guests that dismissGuests may remove.
+// withdraw is apply with the guests for rescueTask.
 func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
@@ -60,7 +60,8 @@ func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 		}
 		d.unassignDepartment(f, i)
 	}
-	gone = append(gone, d.dismissGuests(f, guests)...)
+	dismissed, resumed := d.rescueTask(f, guests, c.At)
+	gone, reopened = append(gone, dismissed...), append(reopened, resumed...)
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
@@ -76,7 +77,7 @@ func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 	return nil, nil
 }
 
-// guests returns the people who have the fax only because they were asked or have taken it, if c withdraws a task.
+// guests returns the people who were asked about the fax or have taken it, if c withdraws a task.
 func (c WithdrawFax) guests(d *delta) []owner {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil || !c.Reopen || !d.usesRevision9() {
@@ -90,15 +91,26 @@ func (c WithdrawFax) guests(d *delta) []owner {
 	return union(g.outsiders(), filter(filter(f.recipients(), owner.isPerson), f.hasAsMember))
 }
 
-// dismissGuests takes f from guests if only they are left and none has a task, and returns them. Nobody has
-// finished the withdrawn task, so f must become unassigned. The caller must store f.
-func (d *delta) dismissGuests(f *receivedRecord, guests []owner) []owner {
-	isHome := func(o owner) bool { return !containsOwner(guests, o) }
+// rescueTask keeps f in an inbox if a withdrawn task has left it only with guests, none of whom has a task. It opens f
+// again for those who had it open before they were asked. If there are none, all lose it, so that it is unassigned.
+// The caller must store f.
+func (d *delta) rescueTask(f *receivedRecord, guests []owner, at fax.Millis) (gone, reopened []owner) {
 	left := f.recipients()
-	if len(left) == 0 || slices.ContainsFunc(left, isHome) || len(d.attendance().receivedTurns(f)) > 0 {
-		return nil
+	isHome := func(o owner) bool { return !containsOwner(guests, o) && !f.isDeputy(o.Name) }
+	if len(guests) == 0 || len(left) == 0 || slices.ContainsFunc(left, isHome) || len(d.attendance().receivedTurns(f)) > 0 {
+		return nil, nil
 	}
-	return d.unassign(f, left...)
+	reopened = filter(left, func(o owner) bool {
+		return slices.ContainsFunc(f.Handovers, func(h handover) bool { return h.To.is(o) && h.Before == trayState{} })
+	})
+	if len(reopened) == 0 {
+		return d.unassign(f, left...), nil
+	}
+	for _, o := range reopened {
+		d.setTray(f, o, trayState{})
+	}
+	d.startTurn(f, fax.Turn{At: at, Reason: fax.TurnReceived}, reopened...)
+	return nil, reopened
 }
 
 // reopenReleased opens f again where it came from, if a person gives back a task and the fax is closed there.

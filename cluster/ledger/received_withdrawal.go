@@ -22,10 +22,7 @@ type WithdrawFax struct {
 	Release bool `msgpack:"rl,omitempty"`
 }
 
-func (c WithdrawFax) apply(d *delta) (*fax.Job, error) { return c.withdraw(d, c.guests(d)) }
-
-// withdraw is apply with the guests for rescueTask.
-func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
+func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
@@ -48,6 +45,7 @@ func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 	if d.usesRevision9() && !slices.ContainsFunc(gone, d.actor(actionOf(c).account()).is) { // not by emptying one's own trash
 		c.withdrawParts(d, f, gone)
 	}
+	involved := c.involved(d, f)
 	var reopened []owner
 	if c.Release && len(gone) == 1 {
 		reopened = d.reopenReleased(f, gone[0], c.At)
@@ -60,8 +58,7 @@ func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 		}
 		d.unassignDepartment(f, i)
 	}
-	dismissed, resumed := d.rescueTask(f, guests, c.At)
-	gone, reopened = append(gone, dismissed...), append(reopened, resumed...)
+	reopened = append(reopened, d.reopenUnfinished(f, involved, c.At)...)
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
@@ -77,40 +74,37 @@ func (c WithdrawFax) withdraw(d *delta, guests []owner) (*fax.Job, error) {
 	return nil, nil
 }
 
-// guests returns the people who were asked about the fax or have taken it, if c withdraws a task.
-func (c WithdrawFax) guests(d *delta) []owner {
-	f := load[receivedRecord](d, inReceived, c.ID)
-	if f == nil || !c.Reopen || !d.usesRevision9() {
+// involved returns the people who have worked on a task that c withdraws: they have taken it, were asked, or have
+// passed it on. Their copy of f is done although they have not finished it.
+func (c WithdrawFax) involved(d *delta, f *receivedRecord) (people []owner) {
+	if !c.Reopen || !d.usesRevision9() {
 		return nil
 	}
 	g := d.attendance().graphOf(f)
-	withdrawn := func(t turnMark) bool { return fax.Names(recipientLabels(c.Accounts, c.Departments), t.Owner.label()) }
-	if !slices.ContainsFunc(g.turns, withdrawn) {
-		return nil
+	for _, t := range g.turns {
+		if !fax.Names(recipientLabels(c.Accounts, c.Departments), t.Owner.label()) {
+			continue
+		}
+		fromTask := func(l taskLink) bool { return l.from.is(t.Owner) }
+		people = union(people, filter(f.recipients(), func(o owner) bool {
+			return o.isPerson() && (f.hasAsMember(o) || o.Name == t.Turn.By || slices.ContainsFunc(g.linksAbove(o), fromTask))
+		}))
 	}
-	return union(g.outsiders(), filter(filter(f.recipients(), owner.isPerson), f.hasAsMember))
+	return people
 }
 
-// rescueTask keeps f in an inbox if a withdrawn task has left it only with guests, none of whom has a task. It opens f
-// again for those who had it open before they were asked. If there are none, all lose it, so that it is unassigned.
-// The caller must store f.
-func (d *delta) rescueTask(f *receivedRecord, guests []owner, at fax.Millis) (gone, reopened []owner) {
+// reopenUnfinished opens f again for the people who still have it, if it is in no inbox and no department, and one
+// of them was involved in the withdrawn task. It returns them. The caller must store f.
+func (d *delta) reopenUnfinished(f *receivedRecord, involved []owner, at fax.Millis) []owner {
 	left := f.recipients()
-	isHome := func(o owner) bool { return !containsOwner(guests, o) && !f.isDeputy(o.Name) }
-	if len(guests) == 0 || len(left) == 0 || slices.ContainsFunc(left, isHome) || len(d.attendance().receivedTurns(f)) > 0 {
-		return nil, nil
+	if !slices.ContainsFunc(involved, f.isFor) || slices.ContainsFunc(left, owner.isDepartment) || len(d.attendance().receivedTurns(f)) > 0 {
+		return nil
 	}
-	reopened = filter(left, func(o owner) bool {
-		return slices.ContainsFunc(f.Handovers, func(h handover) bool { return h.To.is(o) && h.Before == trayState{} })
-	})
-	if len(reopened) == 0 {
-		return d.unassign(f, left...), nil
-	}
-	for _, o := range reopened {
+	for _, o := range left {
 		d.setTray(f, o, trayState{})
 	}
-	d.startTurn(f, fax.Turn{At: at, Reason: fax.TurnReceived}, reopened...)
-	return nil, reopened
+	d.startTurn(f, fax.Turn{At: at, Reason: fax.TurnReceived}, left...)
+	return left
 }
 
 // reopenReleased opens f again where it came from, if a person gives back a task and the fax is closed there.

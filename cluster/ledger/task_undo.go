@@ -90,7 +90,7 @@ func (x *taskAction) restore(f *receivedRecord, s workState) (err error) {
 			By:          x.By,
 			Node:        x.Node,
 			At:          x.At,
-		}.withdraw(d, nil) // the others get their tasks back below
+		}.apply(d)
 	case containsOwner(s.Recipients, self) && !f.isFor(self):
 		_, err = x.claim(f).apply(d)
 	case s.Urgent != fax.IsUrgent(f.Labels):

@@ -42,18 +42,18 @@ func TestOutsiders(t *testing.T) {
 		{"clerk ask doctor, clerk split, clerk pass-on lab, tech withdraw doctor, " + part, doctor, "clerk other"},
 		{"open private, clerk ask doctor, clerk split, admin withdraw doctor, " + part, "clerk reader", "clerk"},
 
-		// Taking back the last task. The reader sees all received faxes, and so has the unassigned ones.
-		{"clerk take, other take anyway, admin withdraw other, admin withdraw @ward", "reader", "reader"},
-		{answered + ", admin withdraw @ward", "reader", "reader"},
-		{"open private, " + answered + ", admin withdraw clerk", "reader", "reader"},
-		{"clerk ask doctor, doctor away locum, locum answer, admin withdraw @ward", "reader", "reader"},
-		{"doctor away locum, " + answered + ", admin withdraw @ward", "reader", "reader"},
-		{"open private, admin share lab, tech ask clerk, clerk answer, admin withdraw @lab", "clerk reader", "clerk"},
-		{"clerk take, admin withdraw @ward", "clerk reader", "clerk"},
+		// Taking back the last task
+		{"clerk take, other take anyway, admin withdraw other, admin withdraw @ward", "clerk reader", "clerk"},
+		{answered + ", admin withdraw @ward", "doctor reader", "doctor"},
+		{"open private, " + answered + ", admin withdraw clerk", "doctor reader", "doctor"},
+		{"clerk ask doctor, doctor away locum, locum answer, admin withdraw @ward", "doctor locum reader", "doctor locum"},
+		{"open private, admin share lab, tech ask clerk, clerk answer, tech ask clerk, clerk answer, admin withdraw @lab", "clerk reader", "clerk"},
 		{"clerk ask doctor, admin withdraw @ward, doctor hand-over expert, doctor undo", "doctor reader", "doctor"},
-		{"clerk ask doctor, admin withdraw @ward, doctor hand-over expert, admin withdraw expert", "reader", "reader"},
+		{"clerk ask doctor, admin withdraw @ward, doctor hand-over expert, admin withdraw expert", "doctor reader", "doctor"},
+		{"clerk take, admin withdraw @ward", "clerk reader", "clerk"},
 		{answered + ", clerk done, admin withdraw @ward", "doctor reader", "nobody"},
 		{"open both, tech done, admin withdraw @ward", "tech reader", "nobody"},
+		{"open private, admin share lab, clerk done, admin withdraw @lab", "clerk reader", "nobody"},
 
 		// Passing on
 		{answered + ", clerk pass-on lab", "tech reader", "tech"},

@@ -219,11 +219,10 @@ func (w *world) withdraw(s step) {
 	if c == nil || c.informed && slices.ContainsFunc(h.fax.AllHolders(), stays) {
 		return
 	}
-	for p, in := range h.cabinets { // with the last task, those who took it or were asked lose the fax, or have it open again
+	for p, in := range h.cabinets { // without its last task, an unfinished fax opens again for those who have it
 		if p != admin && !p.department && len(in.all) > 0 {
 			in.change(c, fax.ActionRestore, true)
 			in.change(c, fax.ActionReopen, true)
-			in.change(c, "remove", true)
 		}
 	}
 }

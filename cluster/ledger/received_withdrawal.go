@@ -45,7 +45,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	if d.usesRevision9() && !slices.ContainsFunc(gone, d.actor(actionOf(c).account()).is) { // not by emptying one's own trash
 		c.withdrawParts(d, f, gone)
 	}
-	involved := c.involved(d, f)
+	tasks := c.tasks(d, f)
 	var reopened []owner
 	if c.Release && len(gone) == 1 {
 		reopened = d.reopenReleased(f, gone[0], c.At)
@@ -58,7 +58,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 		}
 		d.unassignDepartment(f, i)
 	}
-	reopened = append(reopened, d.reopenUnfinished(f, involved, c.At)...)
+	reopened = append(reopened, d.reopenUnfinished(f, tasks, c.At)...)
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
@@ -74,30 +74,29 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// involved returns the people who have worked on a task that c withdraws: they have taken it, were asked, or have
-// passed it on. Their copy of f is done although they have not finished it.
-func (c WithdrawFax) involved(d *delta, f *receivedRecord) (people []owner) {
+// tasks returns the tasks that c takes back.
+func (c WithdrawFax) tasks(d *delta, f *receivedRecord) []turnMark {
 	if !c.Reopen || !d.usesRevision9() {
 		return nil
 	}
-	g := d.attendance().graphOf(f)
-	for _, t := range g.turns {
-		if !fax.Names(recipientLabels(c.Accounts, c.Departments), t.Owner.label()) {
-			continue
-		}
-		fromTask := func(l taskLink) bool { return l.from.is(t.Owner) }
-		people = union(people, filter(f.recipients(), func(o owner) bool {
-			return o.isPerson() && (f.hasAsMember(o) || o.Name == t.Turn.By || slices.ContainsFunc(g.linksAbove(o), fromTask))
-		}))
-	}
-	return people
+	labels := recipientLabels(c.Accounts, c.Departments)
+	return filter(d.attendance().graphOf(f).turns, func(t turnMark) bool { return fax.Names(labels, t.Owner.label()) })
 }
 
-// reopenUnfinished opens f again for the people who still have it, if it is in no inbox and no department, and one
-// of them was involved in the withdrawn task. It returns them. The caller must store f.
-func (d *delta) reopenUnfinished(f *receivedRecord, involved []owner, at fax.Millis) []owner {
-	left := f.recipients()
-	if !slices.ContainsFunc(involved, f.isFor) || slices.ContainsFunc(left, owner.isDepartment) || len(d.attendance().receivedTurns(f)) > 0 {
+// reopenUnfinished opens f again for the people who still have it, if the withdrawn tasks have left it in no inbox
+// and no department, and one of those people has only helped: their copy is done although they have not finished
+// it. It returns them. The caller must store f.
+func (d *delta) reopenUnfinished(f *receivedRecord, withdrawn []turnMark, at fax.Millis) []owner {
+	if len(withdrawn) == 0 {
+		return nil
+	}
+	g, left := d.attendance().graphOf(f), f.recipients()
+	homeless := func(l taskLink) bool { return l.from != owner{} && !containsOwner(left, l.from) }
+	helped := func(o owner) bool {
+		passedOn := func(t turnMark) bool { return t.Turn.By == o.Name }
+		return f.hasAsMember(o) || slices.ContainsFunc(withdrawn, passedOn) || slices.ContainsFunc(g.linksAbove(o), homeless)
+	}
+	if len(g.turns) > 0 || slices.ContainsFunc(left, owner.isDepartment) || !slices.ContainsFunc(left, helped) {
 		return nil
 	}
 	for _, o := range left {

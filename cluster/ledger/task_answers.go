@@ -50,7 +50,7 @@ func (g *taskGraph) askerIsAbsent(l taskLink) bool { return g.absent(l.asker) }
 // keepOrphanedAnswer keeps Done from hiding an answer that cannot return. If the answer has returned on an island,
 // Done is refused at the merge. If its asker is absent, the fax no longer counts as done for absent recipients.
 func (x receivedAction) keepOrphanedAnswer(questions []taskLink) error {
-	if !x.d.usesRevision9() || len(questions) == 0 || !x.isAnswer() && !x.v.hasAnswer(x.timeline) {
+	if !x.d.usesRevision9() || len(questions) == 0 || !x.answers && !x.v.hasAnswer(x.timeline) {
 		return nil
 	}
 	returns := len(x.v.returnsOf(questions)) > 0

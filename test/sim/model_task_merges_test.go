@@ -135,10 +135,15 @@ func (c *team) comments(side int, id string) (texts []string) {
 // The department is removed while a cut-off site asks a colleague and gets an answer.
 func TestModelAnswerToARemovedDepartment(t *testing.T) {
 	ground.Long(t)
+	t.Run("comment", func(t *testing.T) { answerRemovedDepartment(t, "tia send+ doctor", "doctor done+") })
+	t.Run("done", func(t *testing.T) { answerRemovedDepartment(t, "tia ask+ doctor", "doctor done") })
+}
+
+func answerRemovedDepartment(t *testing.T, question, answer string) {
 	playTeam(t, func(c *team) {
 		id := c.receiveFor(0, "@lab")
 		c.cutSite(step{where: 1, how: 1})
-		for _, m := range []move{parseMove("tia send+ doctor"), parseMove("doctor done+")} {
+		for _, m := range []move{parseMove(question), parseMove(answer)} {
 			c.must("play "+m.String(), c.visit(1, m.who).Act(c.within(), c.request(1, id, m)))
 		}
 		c.must("remove the department", c.visit(0, admin.name).DropDepartment(c.within(), "lab"))

@@ -8,6 +8,7 @@
 package former
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -299,6 +300,28 @@ func Received(f ledger.AssignedFax, accountExists func(account string, born uint
 		}
 	}
 	return ledger.Receive{Fax: r}
+}
+
+// Deliveries returns the commands that continue a received fax's unfinished deliveries to the targets of routing
+// rules. The command of Received notifies accounts and departments itself. A delivery that has failed, or is older
+// than Stale, is recorded as failed, so that an administrator decides whether to repeat it.
+func Deliveries(unfinished []fax.Delivery, node string, now fax.Millis) (commands []ledger.Command) {
+	for _, d := range unfinished {
+		if d.Event.Kind != fax.EventReceived || d.Event.Account != "" || d.Target.Department != "" || d.Target.Kind == fax.KindFiling {
+			continue
+		}
+		commands = append(commands, ledger.Enqueue{Target: d.Target, Event: d.Event})
+		if d.Failed || now.Time().Sub(d.Since().Time()) > Stale {
+			commands = append(commands, ledger.SettleDelivery{ID: d.ID, Outcome: ledger.Outcome{
+				Node:   cmp.Or(d.Target.Node, node),
+				At:     now,
+				Tries:  d.Tries,
+				Failed: true,
+				Text:   "server " + node + " had not delivered the fax when it handed it over; repeat the delivery if it is still wanted",
+			}})
+		}
+	}
+	return commands
 }
 
 // Sort splits the commands that a node stored without a quorum into job commands, keyed by job

@@ -9,11 +9,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/former"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/ledger/ledgertest"
 	"github.com/faxmesh/faxmesh/cluster/peer"
@@ -74,8 +76,8 @@ func (e peerDocuments) Open(_ context.Context, hash string) (*blob.Reader, error
 
 func (peerDocuments) Missing(context.Context, func(string) bool) ([]string, error) { return nil, nil }
 
-// formerWest creates the directory of a former node with a fax whose document is lost.
-func formerWest(t *testing.T, dir string) {
+// formerWest creates the directory of a former node with a fax whose document is lost, and applies more commands.
+func formerWest(t *testing.T, dir string, more ...ledger.Command) {
 	t.Helper()
 	own := filepath.Join(dir, datadir.Own)
 	id, err := peer.Found("west")
@@ -93,10 +95,10 @@ func formerWest(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	for i, c := range []ledger.Command{
+	for i, c := range append([]ledger.Command{
 		ledger.AddAccount{Account: fax.Account{Name: "leaver", Rights: fax.Administrator}, Hash: "$argon2id$x"},
 		ledger.Submit{Job: fax.Job{ID: "j1", Owner: "leaver", Number: "0401", Home: "west", Fax: fax.Document{Hash: strings.Repeat("0", 64), Size: 3, Pages: 1}}},
-	} {
+	}, more...) {
 		data, err := ledger.Encode(c)
 		if err != nil {
 			t.Fatal(err)
@@ -109,37 +111,22 @@ func formerWest(t *testing.T, dir string) {
 
 // The final summary includes the findings of an interrupted attempt.
 func TestRetryKeepsFindings(t *testing.T) {
-	l, agree := ledgertest.Open(t)
-	id, err := peer.Found("north")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []ledger.Command{
-		ledger.AddAccount{Account: fax.Account{Name: "admin", Rights: fax.Administrator}, Hash: "$argon2id$x"},
-		ledger.PutNode{Node: fax.Node{Name: "north", Fingerprint: id.Fingerprint()}},
-	} {
-		if _, err := agree(t.Context(), c); err != nil {
-			t.Fatal(err)
-		}
-	}
+	m := newNorth(t)
+	agree := m.cfg.Agree
 	broken := fax.Errorf(fax.Unavailable, "the link is down")
 	var told []string
-	m := New(Config{
-		ID: id, Ledger: l, Documents: peerDocuments{}, Logger: slog.New(slog.DiscardHandler),
-		CutOff: func() bool { return false }, Fresh: func(context.Context) error { return nil },
-		Agree: func(ctx context.Context, c ledger.Command) (ledger.Result, error) {
-			switch c := c.(type) {
-			case ledger.Note:
-				if err := broken; err != nil {
-					broken = nil
-					return ledger.Result{}, err
-				}
-			case ledger.Message:
-				told = append(told, c.Text)
+	m.cfg.Agree = func(ctx context.Context, c ledger.Command) (ledger.Result, error) {
+		switch c := c.(type) {
+		case ledger.Note:
+			if err := broken; err != nil {
+				broken = nil
+				return ledger.Result{}, err
 			}
-			return agree(ctx, c)
-		},
-	})
+		case ledger.Message:
+			told = append(told, c.Text)
+		}
+		return agree(ctx, c)
+	}
 	dir := t.TempDir()
 	formerWest(t, dir)
 	if err := m.handOver(t.Context(), dir); fax.KindOf(err) != fax.Unavailable {
@@ -217,4 +204,87 @@ func TestExpiredTombstone(t *testing.T) {
 	if h, _ := Read(dir); err == nil || !slices.Equal(h.TooOld, []string{"j1"}) {
 		t.Errorf("handed over: %+v; the job: %v", h, err)
 	}
+}
+
+// What a routing rule has yet to deliver is handed over with its fax.
+func TestUnfinishedDeliveries(t *testing.T) {
+	now := fax.At(time.Now())
+	old := fax.At(time.Now().Add(-former.Stale - time.Hour))
+	for name, c := range map[string]struct {
+		received fax.Millis
+		outcome  *ledger.Outcome // of an attempt at the former node
+		want     []fax.DeliveryState
+	}{
+		"untried":   {now, nil, []fax.DeliveryState{fax.DeliveryPending}},
+		"deferred":  {now, &ledger.Outcome{Next: now + 1}, []fax.DeliveryState{fax.DeliveryPending}},
+		"delivered": {now, &ledger.Outcome{}, nil},
+		"failed":    {now, &ledger.Outcome{Failed: true}, []fax.DeliveryState{fax.DeliveryFailed}},
+		"stale":     {old, nil, []fax.DeliveryState{fax.DeliveryFailed}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			target := fax.Target{Kind: fax.KindMail, Address: "pharmacy@example.org", Rule: "prescriptions"}
+			commands := []ledger.Command{ledger.Receive{Fax: fax.ReceivedFax{ID: "r1", Node: "west", At: c.received, Targets: []fax.Target{target}}}}
+			if c.outcome != nil {
+				c.outcome.Node, c.outcome.At = "west", now
+				commands = append(commands, ledger.SettleDelivery{ID: onlyDelivery(t, commands[0]).ID, Outcome: *c.outcome})
+			}
+			dir := t.TempDir()
+			formerWest(t, dir, commands...)
+
+			m := newNorth(t)
+			l := m.cfg.Ledger
+			if err := m.handOver(t.Context(), dir); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := l.Received("r1"); err != nil {
+				t.Fatal(err)
+			}
+			found, err := l.FindDeliveries(fax.DeliveryFilter{Fax: "r1"}, 10)
+			matches := func(d fax.Delivery, want fax.DeliveryState) bool { return d.Target == target && d.State() == want }
+			if err != nil || !slices.EqualFunc(found, c.want, matches) {
+				t.Errorf("the cluster has the deliveries %+v, %v; want %v", found, err, c.want)
+			}
+		})
+	}
+}
+
+// newNorth returns the only machine of a cluster with an administrator.
+func newNorth(t *testing.T) *Machine {
+	t.Helper()
+	l, agree := ledgertest.Open(t)
+	id, err := peer.Found("north")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []ledger.Command{
+		ledger.AddAccount{Account: fax.Account{Name: "admin", Rights: fax.Administrator}, Hash: "$argon2id$x"},
+		ledger.PutNode{Node: fax.Node{Name: "north", Fingerprint: id.Fingerprint()}},
+	} {
+		if _, err := agree(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return New(Config{
+		ID:        id,
+		Ledger:    l,
+		Documents: peerDocuments{},
+		Logger:    slog.New(slog.DiscardHandler),
+		CutOff:    func() bool { return false },
+		Fresh:     func(context.Context) error { return nil },
+		Agree:     agree,
+	})
+}
+
+// onlyDelivery returns the delivery that c queues in an empty ledger.
+func onlyDelivery(t *testing.T, c ledger.Command) fax.Delivery {
+	t.Helper()
+	l, agree := ledgertest.Open(t)
+	if _, err := agree(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+	found, err := l.FindDeliveries(fax.DeliveryFilter{}, 10)
+	if err != nil || len(found) != 1 {
+		t.Fatalf("the ledger has the deliveries %+v, %v", found, err)
+	}
+	return found[0]
 }

@@ -301,8 +301,12 @@ func (h *handover) importReceived(ctx context.Context) error {
 		for i, account := range f.Assigned {
 			h.checkOwner(account, f.Born[i])
 		}
+		unfinished, err := h.f.ledger.UnfinishedDeliveries(f.ID)
+		if err != nil {
+			return err
+		}
 		received := former.Received(f, h.sameAccount)
-		group := []ledger.Command{received}
+		group := append([]ledger.Command{received}, former.Deliveries(unfinished, h.f.id.Name, fax.At(time.Now()))...)
 		if f.Imported != "" {
 			group[0] = ledger.ImportFax{Received: &received.Fax, Node: h.f.id.Name, At: fax.At(time.Now())}
 		}

@@ -183,6 +183,18 @@ func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []f
 	return found[:min(len(found), limit)], err
 }
 
+// UnfinishedDeliveries returns the pending and failed deliveries of a fax, except its events for webhooks.
+func (l *Ledger) UnfinishedDeliveries(faxID string) ([]fax.Delivery, error) {
+	return query(l.view, func(d *delta) (found []fax.Delivery) {
+		for _, s := range d.deliveriesAbout(faxID) {
+			if state := s.State(); state == fax.DeliveryPending || state == fax.DeliveryFailed {
+				found = append(found, s.Delivery)
+			}
+		}
+		return found
+	})
+}
+
 // Undelivered returns the failed deliveries that no administrator has repeated or cancelled,
 // and the oldest pending delivery in each of the nodes' queues. It omits events for webhooks.
 func (l *Ledger) Undelivered() (found []fax.Delivery, err error) {

@@ -237,11 +237,21 @@ func (d *delta) retainIn(lane string, kept uint64, e fax.Delivery) {
 	}
 }
 
-// dropDeliveries deletes the deliveries of a fax, except its events for webhooks.
-func (d *delta) dropDeliveries(faxID string) {
+// deliveriesAbout returns the deliveries of a fax, except its events for webhooks.
+func (d *delta) deliveriesAbout(faxID string) (found []*storedDelivery) {
 	prefix := byDeliveryFax + faxID + "\x00"
 	for _, key := range d.keys(inDeliveryIndex, prefix) {
-		d.takeDelivery(d.indexedDelivery(key[len(prefix):]))
+		if s := d.indexedDelivery(key[len(prefix):]); s != nil {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+// dropDeliveries deletes the deliveries of a fax, except its events for webhooks.
+func (d *delta) dropDeliveries(faxID string) {
+	for _, s := range d.deliveriesAbout(faxID) {
+		d.takeDelivery(s)
 	}
 }
 

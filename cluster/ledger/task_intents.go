@@ -19,6 +19,16 @@ func (g *taskGraph) awaited(links []taskLink) []taskLink {
 	return filter(links, func(l taskLink) bool { return !l.handsOver() || len(g.d.unsentReplies(g.f.ID)) > 0 })
 }
 
+// givers returns the cabinets that have handed their task over along links, and have got no other since.
+func (g *taskGraph) givers(links []taskLink) (cabinets []owner) {
+	for _, l := range links {
+		if l.handsOver() && g.handedOver(g.f, l.from) {
+			cabinets = append(cabinets, l.from)
+		}
+	}
+	return cabinets
+}
+
 // joinIntents returns the intent of a link that replaces two, because the person between them has lost the fax.
 func joinIntents(upper, lower fax.Action) fax.Action {
 	if upper == fax.ActionAsk {

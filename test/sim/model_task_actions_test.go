@@ -114,9 +114,12 @@ func (w *world) findHanded(s step) *handle {
 }
 
 // isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.
-// Nobody waits if the asker lacks the fax, and no department with staff has it.
+// Nobody waits if the asker lacks the fax, and its departments have lost it or were removed.
 func (h *handle) isAsked(work fax.Work) bool {
-	isTeam := func(holder fax.Holder) bool { return holder.Department && !holder.Absent }
+	isTeam := func(holder fax.Holder) bool {
+		remains := func(d *person) bool { return d.name == holder.Name && len(h.in(d).all) > 0 }
+		return holder.Department && (!holder.Absent || slices.ContainsFunc(h.view.w.departments(), remains))
+	}
 	waits := func(asker string) bool {
 		return slices.ContainsFunc(h.fax.AllHolders(), isTeam) || asker == admin.name || fax.Names(h.fax.Assigned, asker)
 	}

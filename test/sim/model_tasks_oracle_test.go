@@ -227,7 +227,8 @@ func (p *dossier) forward(who string, t task, to, intent string, comments bool) 
 	if i >= 0 && t.from == to && p.worksFor(to, recent(t.askers, 0)) { // an earlier asker has asked again, as a deputy
 		i = len(t.askers) - 1
 	}
-	if i >= 0 {
+	outsider := i == 0 && intent != "" && isDepartment(t.home) && p.department[to] != t.home // cannot stand for the home
+	if i >= 0 && !outsider {
 		t.askers = t.askers[:i+1]
 		p.giveBack(t, comments || intent != "")
 		return

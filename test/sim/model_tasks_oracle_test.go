@@ -421,7 +421,7 @@ func (p *dossier) lose(name string) {
 // wakeBeside resumes all tasks if one is due in the home of a leaver, where nobody works any longer.
 func (p *dossier) wakeBeside(leaver, department string) {
 	due := func(t task) bool {
-		unclaimed, returned := t.home == department && t.holder == "", t.home == leaver && t.holder == leaver && t.back
+		unclaimed, returned := t.home == department && t.holder == "", t.home == leaver && t.holder == leaver
 		return (unclaimed || returned) && !t.aside && !p.staffed(t.home)
 	}
 	if slices.ContainsFunc(p.tasks, due) {

@@ -311,15 +311,17 @@ func Deliveries(unfinished []fax.Delivery, node string, now fax.Millis) (command
 			continue
 		}
 		commands = append(commands, ledger.Enqueue{Target: d.Target, Event: d.Event})
-		if d.Failed || now.Time().Sub(d.Since().Time()) > Stale {
-			commands = append(commands, ledger.SettleDelivery{ID: d.ID, Outcome: ledger.Outcome{
-				Node:   cmp.Or(d.Target.Node, node),
-				At:     now,
-				Tries:  d.Tries,
-				Failed: true,
-				Text:   "server " + node + " had not delivered the fax when it handed it over; repeat the delivery if it is still wanted",
-			}})
+		var reason string
+		switch {
+		case d.Failed:
+			reason = fmt.Sprintf("%.200s", d.Text) // the commands for one fax must fit into one import
+		case now.Time().Sub(d.Since().Time()) > Stale:
+			reason = "server " + node + " handed the fax over only now; repeat the delivery if it is still wanted"
+		default:
+			continue
 		}
+		outcome := ledger.Outcome{Node: cmp.Or(d.Target.Node, node), At: now, Tries: d.Tries, Failed: true, Text: reason}
+		commands = append(commands, ledger.SettleDelivery{ID: d.ID, Outcome: outcome})
 	}
 	return commands
 }

@@ -218,7 +218,7 @@ func TestUnfinishedDeliveries(t *testing.T) {
 		"untried":   {now, nil, []fax.DeliveryState{fax.DeliveryPending}},
 		"deferred":  {now, &ledger.Outcome{Next: now + 1}, []fax.DeliveryState{fax.DeliveryPending}},
 		"delivered": {now, &ledger.Outcome{}, nil},
-		"failed":    {now, &ledger.Outcome{Failed: true}, []fax.DeliveryState{fax.DeliveryFailed}},
+		"failed":    {now, &ledger.Outcome{Failed: true, Text: "no such mailbox"}, []fax.DeliveryState{fax.DeliveryFailed}},
 		"stale":     {old, nil, []fax.DeliveryState{fax.DeliveryFailed}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -242,7 +242,10 @@ func TestUnfinishedDeliveries(t *testing.T) {
 			found, err := l.FindDeliveries(fax.DeliveryFilter{Fax: "r1"}, 10)
 			matches := func(d fax.Delivery, want fax.DeliveryState) bool { return d.Target == target && d.State() == want }
 			if err != nil || !slices.EqualFunc(found, c.want, matches) {
-				t.Errorf("the cluster has the deliveries %+v, %v; want %v", found, err, c.want)
+				t.Fatalf("the cluster has the deliveries %+v, %v; want %v", found, err, c.want)
+			}
+			if c.outcome != nil && c.outcome.Failed && found[0].Text != c.outcome.Text {
+				t.Errorf("the reason is %q, want %q", found[0].Text, c.outcome.Text)
 			}
 		})
 	}

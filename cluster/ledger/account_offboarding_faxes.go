@@ -29,7 +29,8 @@ func (l *leaver) receivedFaxes() (found []reference) {
 // must not end unnoticed: it becomes unassigned, or open again for its other recipients.
 func (l *leaver) passOn(id string, to *accountRecord) error {
 	d := l.d
-	if f := load[receivedRecord](d, inReceived, id); f != nil && f.isDeputy(l.Name) {
+	old := load[receivedRecord](d, inReceived, id)
+	if old != nil && old.isDeputy(l.Name) {
 		to = nil // the fax is not the leaver's to give
 	}
 	if _, err := (WithdrawFax{ID: id, Accounts: []string{l.Name}, Reopen: to == nil, By: l.By, Node: l.Node, At: l.At}).apply(d); err != nil {
@@ -37,6 +38,9 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	}
 	if to != nil {
 		_, err := PassFax{AssignFax{ID: id, Accounts: []string{to.Account.Name}, Track: true, By: l.By, Node: l.Node, At: l.At}}.apply(d)
+		if err == nil {
+			l.passLinks(old, to.owner())
+		}
 		return err
 	}
 	f := load[receivedRecord](d, inReceived, id)
@@ -54,6 +58,31 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 	d.moved(&before, f.location())
 	l.record(string(fax.ActionReopen), id, "")
 	return nil
+}
+
+// passLinks lets the successor wait for the colleagues who got a fax from the leaver by Ask or Hand over. old is
+// the fax before the successor got it. The successor keeps a task only if one of the two had one.
+func (l *leaver) passLinks(old *receivedRecord, successor owner) {
+	f, a := load[receivedRecord](l.d, inReceived, old.ID), l.d.attendance()
+	if f == nil {
+		return // the record is damaged, and d.fault is set
+	}
+	g := a.graphOf(f)
+	fromLeaver := func(q taskLink) bool { return l.is(q.from) && q.intent != "" }
+	links := filter(g.links, fromLeaver)
+	if len(links) == 0 {
+		return
+	}
+	g.links = slices.DeleteFunc(g.links, fromLeaver)
+	for _, q := range links {
+		q.from, q.asker = successor, successor
+		g.link(q)
+	}
+	waits := a.handedOver(old, links[0].from) && a.graphOf(old).turn(successor) == nil
+	if waits && len(g.tasksBelow(successor)) > 1 {
+		g.release(successor)
+	}
+	g.store()
 }
 
 // hasAsked reports whether the leaver is the home of a fax that it has sent to colleagues. Without a successor,

@@ -113,6 +113,8 @@ func (s *checkedStory) draw(random *rand.Rand) string {
 		return "cli " + s.drawFrom(random, commandVerbs)
 	case n < 8:
 		return s.complete(random, pick(random, teamStaff[:6]...), pick(random, staffVerbs...))
+	case n == 8 && random.IntN(8) == 0:
+		return pick(random, teamStaff[:6]...) + " succeeded-by " + pick(random, teamStaff...)
 	case n == 8:
 		return pick(random, "records confirms", "records refuses", "later")
 	}

@@ -18,8 +18,8 @@ const (
 	holdersAgree  rule = "a fax is in an inbox exactly if the API shows it as open for somebody who can act"
 )
 
-// waitingFor returns the cabinets that may wait for p because of a handover: those of the givers and of their
-// departments, and those that wait for the givers.
+// waitingFor returns the cabinets that may wait for p because of a handover: those of the givers, their
+// successors and their departments, and those that wait for the givers.
 func (h *handle) waitingFor(p *person) map[*person]bool {
 	waiting, colleagues := map[*person]bool{}, []string{p.name}
 	for i := 0; i < len(colleagues); i++ {
@@ -28,6 +28,9 @@ func (h *handle) waitingFor(p *person) map[*person]bool {
 				continue
 			}
 			waiting[g.by] = true
+			for _, heir := range g.by.heirs {
+				waiting[heir] = true
+			}
 			for in := range h.cabinets {
 				waiting[in] = waiting[in] || h.view.w.wasMember[membership{in, g.by}]
 			}

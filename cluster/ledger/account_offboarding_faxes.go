@@ -15,14 +15,20 @@ func (l *leaver) receivedFaxes() (found []reference) {
 			ref := fax.Reference{Name: key[len(prefix)+8:]}
 			if f := load[receivedRecord](l.d, inReceived, ref.Name); f != nil {
 				ref.Departments = strings.Join(namesOfDepartments(l.d.returnsTo(f, o)), ", ")
-				if ref.Departments == "" && f.isDeputy(o.Name) && l.d.usesRevision7() {
-					continue // it is the absent colleague's, and no successor may get it
+				if ref.Departments == "" && (f.isDeputy(o.Name) && l.d.usesRevision7() || l.d.returnsToColleague(f, o)) {
+					continue // it is that colleague's, and no successor may get it
 				}
 			}
 			found = append(found, reference{ref, func(to *accountRecord) error { return l.passOn(ref.Name, to) }})
 		}
 	}
 	return found
+}
+
+// returnsToColleague reports whether a person has got f by Ask or Hand over from a colleague who can take it back.
+func (d *delta) returnsToColleague(f *receivedRecord, person owner) bool {
+	g := d.attendance().graphOf(f)
+	return slices.ContainsFunc(g.linksTo(person), func(l taskLink) bool { return l.intent != "" && g.keeps(l.from) && g.isOpen(l.from) })
 }
 
 // passOn takes a personal fax from the leaver and gives it to a successor. Without one, the fax

@@ -267,7 +267,9 @@ func (c RecallFax) apply(d *delta) (*fax.Job, error) {
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
 	}
-	giver, before := d.actor(actionOf(c).account()), f.location()
+	giver := d.actor(actionOf(c).account())
+	d.attendance().graphOf(f).recallHandedOn(giver, d.accountsNamed(c.Colleagues...), c.At)
+	before := f.location()
 	undone := func(h handover) bool { return h.From.is(giver) && fax.Names(c.Colleagues, h.To.Name) }
 	for _, h := range f.Handovers {
 		if !undone(h) {

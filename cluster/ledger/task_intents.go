@@ -29,6 +29,24 @@ func (g *taskGraph) givers(links []taskLink) (cabinets []owner) {
 	return cabinets
 }
 
+// recallHandedOn moves a task back from colleagues to the giver, if the giver had got it from somebody else and has
+// handed it on. The colleagues' links then name that first asker. It stores the graph if it has moved a task.
+func (g *taskGraph) recallHandedOn(giver owner, colleagues []owner, at fax.Millis) {
+	inherited := func(l taskLink) bool { return l.intent != "" && !l.asker.is(giver) && l.before.Done }
+	holders := filter(colleagues, func(o owner) bool {
+		return g.turn(o) != nil && g.turn(o).Turn.By == giver.Name && slices.ContainsFunc(g.linksTo(o), inherited)
+	})
+	former := filter(g.f.recipients(), func(o owner) bool {
+		return g.f.actsFor(giver, o) && g.keeps(o) && !g.isOpen(o) && len(g.questionsTo(o)) > 0
+	})
+	if len(holders) == 0 || len(former) == 0 {
+		return
+	}
+	g.release(holders...)
+	g.give(turnMark{Owner: former[0], Turn: fax.Turn{At: at, Reason: fax.TurnHanded, By: g.questionsTo(former[0])[0].asker.Name}})
+	g.store()
+}
+
 // joinIntents returns the intent of a link that replaces two, because the person between them has lost the fax.
 func joinIntents(upper, lower fax.Action) fax.Action {
 	if upper == fax.ActionAsk {

@@ -170,6 +170,12 @@ func TestIntentStories(t *testing.T) {
 		{"clerk ask doctor, cli doctor comment, cli doctor done, other finish", ""},
 		{"clerk hand-over doctor, cli doctor comment, cli doctor done", ""},
 		{"clerk hand-over doctor, cli clerk recall", unclaimed},
+		{"clerk hand-over doctor, doctor hand-over locum, cli doctor recall", doctor},
+		{"clerk hand-over doctor, doctor hand-over locum, cli doctor recall, doctor finish", ""},
+		{"clerk ask doctor, doctor hand-over locum expert, cli doctor recall, doctor answer", unclaimed},
+		{"clerk ask doctor, doctor away locum, locum hand-over expert, cli locum recall", "doctor locum (clerk) (other)"},
+		{"clerk ask other, other answer, other ask doctor, cli other recall, clerk finish", ""},
+		{"open private, clerk hand-over doctor, clerk blocked, doctor hand-over locum, cli doctor recall", "doctor"},
 		{"clerk finish, clerk hand-over other, cli other release", unclaimed},
 		{"cli clerk hand expert, cli expert hand clerk, clerk answer", "other expert (clerk)"},
 		{"open private, clerk done, cli clerk hand other, reader take anyway, reader ask clerk, cli reader release, " +

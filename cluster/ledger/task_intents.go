@@ -32,9 +32,9 @@ func (g *taskGraph) givers(links []taskLink) (cabinets []owner) {
 // recallHandedOn moves a task back from colleagues to the giver, if the giver had got it from somebody else and has
 // handed it on. The colleagues' links then name that first asker. It stores the graph if it has moved a task.
 func (g *taskGraph) recallHandedOn(giver owner, colleagues []owner, at fax.Millis) {
-	inherited := func(l taskLink) bool { return l.intent != "" && !l.asker.is(giver) && l.before.Done }
+	inherited := func(l taskLink) bool { return l.intent != "" && !l.asker.is(giver) }
 	holders := filter(colleagues, func(o owner) bool {
-		return g.turn(o) != nil && g.turn(o).Turn.By == giver.Name && slices.ContainsFunc(g.linksTo(o), inherited)
+		return g.f.markOf(o).Turn.By == giver.Name && slices.ContainsFunc(g.linksTo(o), inherited)
 	})
 	former := filter(g.f.recipients(), func(o owner) bool {
 		return g.f.actsFor(giver, o) && g.keeps(o) && !g.isOpen(o) && len(g.questionsTo(o)) > 0
@@ -42,7 +42,11 @@ func (g *taskGraph) recallHandedOn(giver owner, colleagues []owner, at fax.Milli
 	if len(holders) == 0 || len(former) == 0 {
 		return
 	}
-	g.release(holders...)
+	for _, l := range g.linksTo(holders...) {
+		if inherited(l) && l.before.Done { // the colleague had no task before
+			g.release(l.to)
+		}
+	}
 	g.give(turnMark{Owner: former[0], Turn: fax.Turn{At: at, Reason: fax.TurnHanded, By: g.questionsTo(former[0])[0].asker.Name}})
 	g.store()
 }

@@ -25,10 +25,11 @@ func (l *leaver) receivedFaxes() (found []reference) {
 	return found
 }
 
-// returnsToColleague reports whether a person has got f by Ask or Hand over from a colleague who can take it back.
+// returnsToColleague reports whether a person has got f by Ask or Hand over from a colleague who still has it open.
 func (d *delta) returnsToColleague(f *receivedRecord, person owner) bool {
-	g := d.attendance().graphOf(f)
-	return slices.ContainsFunc(g.linksTo(person), func(l taskLink) bool { return l.intent != "" && g.keeps(l.from) && g.isOpen(l.from) })
+	return slices.ContainsFunc(d.attendance().graphOf(f).linksTo(person), func(l taskLink) bool {
+		return l.intent != "" && containsOwner(f.recipients(), l.from) && f.stateIn(l.from) == trayState{}
+	})
 }
 
 // passOn takes a personal fax from the leaver and gives it to a successor. Without one, the fax

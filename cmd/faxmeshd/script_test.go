@@ -22,8 +22,9 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// listenTimeout is how long a process may take to start listening.
-const listenTimeout = 20 * time.Second
+// listenTimeout is how long a process may take to start listening. A join can take 20 seconds under the
+// race detector on a busy machine.
+const listenTimeout = time.Minute
 
 func TestMain(m *testing.M) {
 	// Test passwords do not need slow hashes.

@@ -114,6 +114,8 @@ func TestIntentStories(t *testing.T) {
 		{"open shared, clerk take, tech ask clerk, clerk answer", "other tech (clerk)"},
 		{"clerk hand-over doctor, other ask+ doctor, doctor enter", unclaimed},
 		{"clerk hand-over doctor, other enter", doctor},
+		{"open batch, cli other hand reader, cli reader comment, reader hand-over clerk, other put-aside, clerk file records anyway, " +
+			"records confirms, cli other hand reader, reader note+, cli reader done", unclaimed},
 		{"open shared, tech take, clerk ask doctor from tech !conflict", "clerk other tech"},
 		{"open shared, tech ask doctor, clerk ask doctor, other ask locum from doctor", "locum tech (clerk) (other)"},
 		{"doctor joins, locum joins, clerk ask doctor, doctor hand-over locum, locum finish !conflict, locum answer", "clerk other doctor (locum)"},

@@ -74,7 +74,8 @@ func startGateway(t *testing.T) gateway {
 
 // command sends a bencoded request until rtpengine responds. The value of "T.38" is a list.
 func (g gateway) command(t *testing.T, request map[string]string) string {
-	message := rand.Text() + " d"
+	cookie := rand.Text() + " "
+	message := cookie + "d"
 	for _, key := range slices.Sorted(maps.Keys(request)) {
 		value := fmt.Sprintf("%d:%s", len(request[key]), request[key])
 		if key == "T.38" {
@@ -82,17 +83,32 @@ func (g gateway) command(t *testing.T, request map[string]string) string {
 		}
 		message += fmt.Sprintf("%d:%s%s", len(key), key, value)
 	}
-	conn, response := udp(t), make([]byte, 4096)
+	conn := udp(t)
 	defer conn.Close()
 	for range 120 {
 		conn.WriteToUDPAddrPort([]byte(message+"e"), netip.MustParseAddrPort(string(g)))
 		conn.SetReadDeadline(time.Now().Add(500 * time.Millisecond))
-		if n, err := conn.Read(response); err == nil {
-			return string(response[:n])
+		if response, err := readResponse(conn, cookie); err == nil {
+			return response
 		}
 	}
 	t.Fatal("rtpengine does not respond")
 	return ""
+}
+
+// readResponse returns the rest of the first packet that starts with cookie. Other packets are
+// media, for a call that used the port before.
+func readResponse(conn *net.UDPConn, cookie string) (string, error) {
+	packet := make([]byte, 4096)
+	for {
+		n, err := conn.Read(packet)
+		if err != nil {
+			return "", err
+		}
+		if response, ok := strings.CutPrefix(string(packet[:n]), cookie); ok {
+			return response, nil
+		}
+	}
 }
 
 // negotiate sends an offer or an answer with the given media section, and returns the address
@@ -175,11 +191,14 @@ func (c gatewayCall) run(t *testing.T, g gateway) bool {
 	}
 	near, far, id := udp(t), udp(t), rand.Text()
 	defer far.Close()
+	rtcp := udp(t) // by default, reports go to the port after far's, which may belong to another call
+	defer rtcp.Close()
 	port := func(c *net.UDPConn) int { return c.LocalAddr().(*net.UDPAddr).Port }
 	audioAddr := g.negotiate(t, map[string]string{"command": "offer", "call-id": id, "T.38": "decode"}, fmt.Sprintf(
 		"m=image %d udptl t38\na=T38FaxVersion:%d\na=T38FaxRateManagement:transferredTCF\na=T38FaxMaxDatagram:%d\na=T38FaxUdpEC:t38UDPRedundancy\n",
 		port(near), c.version, t38.MaxDatagram))
-	imageAddr := g.negotiate(t, map[string]string{"command": "answer", "call-id": id, "to-tag": "b"}, fmt.Sprintf("m=audio %d RTP/AVP 8\n", port(far)))
+	imageAddr := g.negotiate(t, map[string]string{"command": "answer", "call-id": id, "to-tag": "b"}, fmt.Sprintf(
+		"m=audio %d RTP/AVP 8\na=rtcp:%d\n", port(far), port(rtcp)))
 	defer g.command(t, map[string]string{"command": "delete", "call-id": id})
 
 	pool, err := NewPool(Config{Listen: func(netip.AddrPort) (Conn, error) { return &lossy{UDPConn: near, loss: c.loss}, nil }})

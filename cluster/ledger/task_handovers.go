@@ -49,12 +49,6 @@ func (c PassFax) handOver(d *delta, f, old *receivedRecord, colleagues []owner) 
 	cabinets := slices.DeleteFunc(d.cabinetsToHand(f, giver), func(o owner) bool {
 		return f.markOf(o).Step > old.lastMark().Step // c has also named this cabinet
 	})
-	// A later comment would resume a task that is put aside, and would then count as having been returned.
-	for i, m := range f.Turns {
-		if m.Aside && containsOwner(cabinets, m.Owner) && d.usesRevision9() {
-			f.Turns[i].resume(f.At)
-		}
-	}
 	d.startTurn(f, fax.Turn{At: c.At, Reason: fax.TurnHanded, By: giver.Name}, colleagues...)
 	for _, to := range colleagues {
 		f.Handovers = append(f.Handovers, handover{From: giver, To: to, Cabinets: cabinets, Step: f.lastMark().Step, Before: old.stateIn(to)})

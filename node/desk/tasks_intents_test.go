@@ -116,6 +116,7 @@ func TestIntentStories(t *testing.T) {
 		{"clerk hand-over doctor, other enter", doctor},
 		{"open batch, cli other hand reader, cli reader comment, reader hand-over clerk, other put-aside, clerk file records anyway, " +
 			"records confirms, cli other hand reader, reader note+, cli reader done", unclaimed},
+		{"other put-aside, cli other hand doctor, cli other recall doctor", "(clerk) (other)"},
 		{"open shared, tech take, clerk ask doctor from tech !conflict", "clerk other tech"},
 		{"open shared, tech ask doctor, clerk ask doctor, other ask locum from doctor", "locum tech (clerk) (other)"},
 		{"doctor joins, locum joins, clerk ask doctor, doctor hand-over locum, locum finish !conflict, locum answer", "clerk other doctor (locum)"},

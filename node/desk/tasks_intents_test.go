@@ -63,6 +63,7 @@ func TestIntentStories(t *testing.T) {
 		{"clerk hand-over doctor, doctor blocked", unclaimed},
 		{"clerk hand-over doctor, doctor finish+, doctor retract", ""},
 		{"clerk hand-over doctor, doctor hand-over clerk", unclaimed},
+		{"clerk ask doctor, doctor hand-over other, other ask doctor, doctor answer", "other (clerk)"},
 		{"open private, clerk hand-over doctor, doctor finish+", ""},
 		{"open private, clerk hand-over doctor, doctor blocked", "clerk"},
 		{"open private, clerk hand-over doctor, clerk blocked, doctor finish", ""},

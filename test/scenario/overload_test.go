@@ -84,6 +84,7 @@ func floodAddress(i int) string { return fmt.Sprintf("127.%d.%d.%d", 130+i/40_00
 // still get in.
 func checkIdleFlood(t *testing.T, n *node) {
 	const addresses, each = 250, 40
+	const burst = 2000 // before the first login; a slow one would let connections expire below the limit
 	most := 0
 	var crowd []net.Conn
 	defer func() {
@@ -97,7 +98,7 @@ func checkIdleFlood(t *testing.T, n *node) {
 			t.Fatalf("connection %d: %v", i, err)
 		}
 		crowd = append(crowd, conn)
-		if i%500 == 499 {
+		if len(crowd) >= burst && len(crowd)%500 == 0 {
 			most = max(most, n.proc.descriptors(t))
 			c := n.login(t, "admin", adminPassword) // by password, from an address that is not flooding
 			if err := c.Close(); err != nil {

@@ -31,10 +31,10 @@ func (n *Node) openHousekeeping() {
 // finishUpgrade puts the rules of this release into force once all members have it.
 func (n *Node) finishUpgrade(ctx context.Context) error {
 	upgraded, err := n.cluster.Ledger().UpgradeFinished()
-	if err != nil || upgraded || !n.cluster.Ledger().Supports(ledger.Revision9) {
+	if err != nil || upgraded || !n.cluster.Ledger().Supports(ledger.Revision10) {
 		return err
 	}
-	return n.cluster.Commit(ctx, ledger.FinishUpgrade{At: fax.At(time.Now()), Level: ledger.Revision9})
+	return n.cluster.Commit(ctx, ledger.FinishUpgrade{At: fax.At(time.Now()), Level: ledger.Revision10})
 }
 
 func (n *Node) openBackups() {

@@ -174,7 +174,7 @@ func (d *Desk) join(node, addr string, certificate tls.Certificate) (*Counter, e
 	if err != nil {
 		return nil, err
 	}
-	d.put(ledger.FinishUpgrade{At: 1, Level: ledger.Revision9})
+	d.put(ledger.FinishUpgrade{At: 1, Level: ledger.Revision10})
 	d.put(ledger.PutNode{Node: fax.Node{Name: node, ClientAddr: addr, Fingerprint: fingerprint, Knows: ledger.Newest}})
 	return d.At(node), nil
 }

@@ -92,7 +92,7 @@ func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administr
 	defer cancel()
 	now := fax.At(time.Now())
 	commands := []ledger.Command{
-		ledger.FinishUpgrade{At: now, Level: ledger.Revision9},
+		ledger.FinishUpgrade{At: now, Level: ledger.Revision10},
 		ledger.AddAccount{
 			Account: fax.Account{Name: admin.Name, Rights: fax.Administrator, Created: now},
 			Hash:    admin.Hash, By: admin.Name, Node: id.Name,

@@ -9,11 +9,11 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(commandTable)-1, Revision9)
+const Newest = max(len(commandTable)-1, Revision10)
 
 // Floor is the level of the previous release, the only one beside which this release works. Callers
 // may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
-const Floor = Revision8
+const Floor = Revision9
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
@@ -38,11 +38,13 @@ const (
 	Revision8 = 559
 	// Revision9 is the level of release 0.9, whose commands have the numbers from 560 up to it.
 	Revision9 = 639
+	// Revision10 is the level of release 0.10, whose commands have the numbers from 640 up to it.
+	Revision10 = 719
 )
 
 // ReleaseOf returns the release that has a level, or "" unless it is this release or the previous one.
 func ReleaseOf(level int) string {
-	return map[int]string{Revision8: "0.8", Revision9: "0.9"}[level]
+	return map[int]string{Revision9: "0.9", Revision10: "0.10"}[level]
 }
 
 // Releases 0.2 and 0.3 gave some fields a level of their own. The ledger stores the highest level
@@ -71,12 +73,12 @@ func KnownTo(nodes []fax.Node, c Command) bool {
 	return Supported(nodes, neededFor(c))
 }
 
-// Supported reports whether all nodes support a level, such as Revision9.
+// Supported reports whether all nodes support a level, such as Revision10.
 func Supported(nodes []fax.Node, level int) bool {
 	return !slices.ContainsFunc(nodes, func(n fax.Node) bool { return max(n.Knows, Baseline) < level })
 }
 
-// Supports reports whether all members support a level, such as Revision9. It returns false if the
+// Supports reports whether all members support a level, such as Revision10. It returns false if the
 // members cannot be read.
 func (l *Ledger) Supports(level int) bool {
 	nodes, err := l.cachedNodes()

@@ -133,7 +133,9 @@ const (
 	keyRevision7     = "rev7"     // likewise
 	keyRevision8     = "rev8"     // likewise
 	keyRevision9     = "rev9"     // likewise
-	keyUpgraded      = "upgraded" // u64: the time of FinishUpgrade
+	keyRevision10    = "rev10"    // likewise
+	keyUpgraded      = "upgraded" // u64: the time of the first FinishUpgrade
+	keyUpgraded10    = "up10"     // u64: the time of the first FinishUpgrade to Revision10 or later
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect
 	keyActivity      = "activity" // see activityHead

@@ -86,7 +86,7 @@ func TestFieldsAreGated(t *testing.T) {
 }
 
 // lastRelease is the level of the release whose fields are listed.
-const lastRelease = Revision8
+const lastRelease = Revision9
 
 // checkNesting returns the level of c, and checks that no command needs less than one within it.
 func checkNesting(t *testing.T, c Command, f commandField) int {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/position"
@@ -83,9 +82,7 @@ func (c Config) outlookGiven(peers []members.Status, positions map[string]positi
 		return voters.Pending
 	}
 	for _, m := range peers {
-		p := positions[m.Name]
-		// In release 0.8, the only voter offers its vote only while it stops.
-		if p.Offers || m.Knows < ledger.Revision9 && p.Stopping && p.SoleVoter == m.Name {
+		if positions[m.Name].Offers {
 			return voters.Pending
 		}
 	}

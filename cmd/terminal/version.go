@@ -7,7 +7,7 @@ import (
 
 // release is the version number; "-dev" marks a build on the way to it. packaging/version reads
 // this line.
-const release = "0.9-dev"
+const release = "0.10-dev"
 
 // Version returns the program's version number, and its commit and commit date if the build
 // recorded them.

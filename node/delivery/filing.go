@@ -51,10 +51,8 @@ func FilingsAcrossZones(l *ledger.Ledger, node string, folders []Folder, mail Ki
 
 func (f filer) annotate(o *ledger.Outcome, d ledger.Delivery, fault error, unsure bool) {
 	warning, _ := f.warnings.LoadAndDelete(d.Event.ID)
-	if f.ledger.Supports(ledger.Revision9) {
-		o.Refused, o.Unsure = errors.As(fault, &paperRefusal{}), unsure
-		o.Warning, _ = warning.(string)
-	}
+	o.Refused, o.Unsure = errors.As(fault, &paperRefusal{}), unsure
+	o.Warning, _ = warning.(string)
 }
 
 func (f filer) serves(target fax.Target) bool {

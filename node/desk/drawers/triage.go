@@ -217,7 +217,7 @@ func (d Drawers) planAssignment(ctx context.Context, a fax.Account, action fax.A
 		if !cabinet.SeesAllReceived(a.Rights) && !d.inOwnDepartment(a, f.ID) {
 			return nil, fax.Errorf(fax.Conflict, "fax %s is in none of your departments, so you cannot give it back; forward it instead", f.ID)
 		}
-		withdraw.Accounts, withdraw.Release = []string{a.Name}, d.Ledger.Supports(ledger.Revision9)
+		withdraw.Accounts, withdraw.Release = []string{a.Name}, true
 	case action == fax.ActionRecall:
 		last, err := d.Ledger.LastAssignment(f.ID)
 		if err != nil {

@@ -20,7 +20,7 @@ func (r Rules) EditDestination(ctx context.Context, name string, e fax.Destinati
 	}
 	return r.AdministerIf(ctx, func(fax.Account) (err error) {
 		if e.Events != nil {
-			if err := r.checkEvents(e.Events); err != nil {
+			if err := fax.CheckEvents(e.Events); err != nil {
 				return err
 			}
 		}

@@ -24,16 +24,6 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 	return r.Ledger.Destinations()
 }
 
-// checkEvents checks the events of a webhook.
-func (r Rules) checkEvents(events []fax.EventKind) error {
-	err := fax.CheckEvents(events)
-	if err != nil || !slices.Contains(events, fax.EventFiling) {
-		return err
-	}
-	// After this kind of error, a client that wants all events omits the new one.
-	return r.Ledger.Require(ledger.Revision9, fax.Unsupported)
-}
-
 // AddDestination adds a webhook and returns its secret, which is never shown again.
 // One for callback URLs may omit its events.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
@@ -45,7 +35,7 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 	}
 	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := cmp.Or(r.checkEvents(t.Events), checkCA(t.CA)); err != nil {
+		if err := cmp.Or(fax.CheckEvents(t.Events), checkCA(t.CA)); err != nil {
 			return err
 		}
 		if t.Callbacks && t.Department != "" {

@@ -45,9 +45,6 @@ func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestination
 		if err == nil && t.Kind == fax.KindWebhook {
 			secret, err = r.addCredentials(&t, old, c)
 		}
-		if err == nil && needsRevision9(t.FilingDestination) {
-			err = r.Ledger.Require(ledger.Revision9, fax.Unavailable)
-		}
 		return err
 	}, func(by string, at fax.Millis) ledger.Command {
 		return ledger.PutFilingDestination{Destination: t, Replace: c.Replace, By: by, Node: r.Node, At: at}
@@ -96,16 +93,6 @@ func keepNewerSettings(t *fax.FilingDestination, old fax.FilingDestination) {
 	}
 }
 
-// needsRevision9 reports whether t has a value in a released setting that a node of release 0.8 would misread.
-func needsRevision9(t fax.FilingDestination) bool {
-	usesDay := false
-	name := t.ExpandFileName(func(name string) string {
-		usesDay = usesDay || name == "day" && !slices.ContainsFunc(t.Fields, func(f fax.FilingField) bool { return fax.Fold(f.Name) == name })
-		return ""
-	})
-	return usesDay || strings.Contains(name, "/") || t.Kind == fax.KindHL7 && hl7.IsExtended(t)
-}
-
 // checkFilingAddress validates what depends on the kind of t, except the URL of a webhook.
 func (r Rules) checkFilingAddress(ctx context.Context, t, old fax.FilingDestination) error {
 	switch t.Kind {
@@ -131,7 +118,7 @@ func (r Rules) addCredentials(t *ledger.FilingDestination, old ledger.FilingDest
 	switch {
 	case old.Secret != "" && !c.NewSecret:
 		secret, t.OldSecret, t.OldUntil = "", old.OldSecret, old.OldUntil
-	case old.Secret != "" && r.Ledger.Supports(ledger.Revision9):
+	case old.Secret != "":
 		t.OldSecret, t.OldUntil = old.Secret, fax.At(time.Now().Add(secretOverlap))
 	}
 	t.Secret, t.HeaderName, t.SealedHeader = cmp.Or(secret, old.Secret), old.HeaderName, old.SealedHeader

@@ -57,9 +57,6 @@ func TestOptions(t *testing.T) {
 	if _, err := Message(to, p); len(refused) != 1 || refused[0].Field != "Name" || err == nil {
 		t.Errorf("a character outside the set gives %v and %v, want a refusal of its field", refused, err)
 	}
-	if !IsExtended(to) || IsExtended(fax.FilingDestination{Constants: []string{"PID.3.4=2.999.17"}}) {
-		t.Error("IsExtended must hold only for the new positions")
-	}
 }
 
 // The fields of the manual's steps give all that HL7 v2.5.1 requires (chapters 2, 3, 7 and 9).

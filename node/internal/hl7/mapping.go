@@ -178,16 +178,3 @@ func Check(t, old fax.FilingDestination) error {
 	}
 	return cmp.Or(err, m.checkText(strings.Join(texts, "")))
 }
-
-// IsExtended reports whether t has a position that release 0.8 refuses.
-func IsExtended(t fax.FilingDestination) bool {
-	texts := slices.Clone(t.Constants)
-	for _, f := range t.Fields {
-		texts = append(texts, f.HL7)
-	}
-	return slices.ContainsFunc(texts, func(pair string) bool {
-		text, _, _ := strings.Cut(pair, "=")
-		p, _ := parsePosition(text)
-		return p.reserved() || strings.Count(strings.Replace(text, "-", ".", 1), ".") == 3
-	})
-}

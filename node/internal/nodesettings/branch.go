@@ -18,8 +18,8 @@ func (p *plan) checkSite(e fax.SettingEdit) error {
 	return fax.CheckName("site", e.Site)
 }
 
-// checkBranches refuses a change of fax.BranchSetting that an older node would not understand, or that
-// takes the last main site away. A cluster that has lost its main sites may still add and remove branches.
+// checkBranches refuses a change of fax.BranchSetting that takes the last main site away.
+// A cluster that has lost its main sites may still add and remove branches.
 func (p *plan) checkBranches(changed []ledger.SettingValue) error {
 	values := p.after().Values
 	mayVote := func(n fax.Node) bool {
@@ -32,8 +32,6 @@ func (p *plan) checkBranches(changed []ledger.SettingValue) error {
 		hasServers := slices.ContainsFunc(p.members, func(n fax.Node) bool { return sameName(n.Site, v.Site) })
 		switch {
 		case v.Name != fax.BranchSetting || v.Unset:
-		case !ledger.Supported(p.members, ledger.Revision9):
-			return ledger.NotUpgraded(p.members, ledger.Revision9, fax.Conflict)
 		case v.Value == "1" && hasServers && !slices.ContainsFunc(p.members, mayVote):
 			return fax.Errorf(fax.Invalid, "%s cannot become a branch: one main site with a server that may vote must remain", p.before.Sites.Name(v.Site))
 		}

@@ -36,7 +36,7 @@ func TestActiveDirectory(t *testing.T) {
 			c := domain.clone(t)
 			c.start()
 			s := siteFor(t, c.source("ldaps"))
-			s.check(s.propose(t.Context(), ledger.FinishUpgrade{At: 1, Level: ledger.Revision9}))
+			s.check(s.propose(t.Context(), ledger.FinishUpgrade{At: 1, Level: ledger.Revision10}))
 			test(s, c)
 		})
 	}

@@ -48,7 +48,7 @@ func newHospital(t *testing.T) *hospital {
 	h.site, h.replica = newSite(t, records...), directorytest.Start(t, records...)
 	h.south = &Service{Settings: Settings{Source: h.sourceOf(h.replica), MaxMissing: 100}, Cluster: h.site, Alive: h.Alive, Log: h.Log}
 	h.MaxMissing = 100
-	h.check(h.propose(t.Context(), ledger.FinishUpgrade{At: 1, Level: ledger.Revision9}))
+	h.check(h.propose(t.Context(), ledger.FinishUpgrade{At: 1, Level: ledger.Revision10}))
 	for _, ward := range wards {
 		h.check(h.propose(t.Context(), ledger.PutDepartment{Name: ward, New: true, Edit: fax.DepartmentEdit{DirectoryGroup: &ward}}))
 	}

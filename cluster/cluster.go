@@ -102,9 +102,8 @@ type Options struct {
 	lookupHost  address.Lookup                                      // replaces DNS in tests
 	inspectHost func([]netip.AddrPort) address.Machine              // replaces the host's interfaces in tests
 
-	Admin    create.Administrator // first administrator; used by Init
-	Settings []fax.ClusterSetting // initial cluster settings; used by Init
-	// NodeSettings are the initial node settings; used by Init. See create.NewConfigured.
+	Admin create.Administrator // first administrator; used by Init
+	// NodeSettings are the initial node settings; used by Init. See create.New.
 	NodeSettings []fax.SettingEdit
 }
 
@@ -191,7 +190,7 @@ type services struct {
 // Init creates a new cluster in dir, with this node as its only member.
 func Init(dir string, opt Options) error {
 	opt.Dir = dir
-	return create.NewConfigured(opt.Node(), opt.Admin, opt.Settings, opt.NodeSettings)
+	return create.New(opt.Node(), opt.Admin, opt.NodeSettings)
 }
 
 // MethodFileRules is the RPC that returns the login rules and client settings in a node's own

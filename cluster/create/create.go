@@ -32,17 +32,8 @@ type Administrator struct {
 
 // New creates a cluster with node as its only member: the CA, the keys and a ledger with
 // the first administrator. It fails without changes if the directory already belongs to a
-// cluster.
-func New(node datadir.Node, admin Administrator) error { return NewWithSettings(node, admin, nil) }
-
-// NewWithSettings is like New, and also stores the given cluster settings.
-func NewWithSettings(node datadir.Node, admin Administrator, settings []fax.ClusterSetting) error {
-	return NewConfigured(node, admin, settings, nil)
-}
-
-// NewConfigured is like NewWithSettings, and also stores node settings. These must be valid and in
-// canonical form, and must not be secrets.
-func NewConfigured(node datadir.Node, admin Administrator, settings []fax.ClusterSetting, ofNodes []fax.SettingEdit) error {
+// cluster. ofNodes are its first node settings, which must be valid, in canonical form and not secret.
+func New(node datadir.Node, admin Administrator, ofNodes []fax.SettingEdit) error {
 	if err := datadir.CheckUnowned(node.Dir); err != nil {
 		return err
 	}
@@ -63,7 +54,7 @@ func NewConfigured(node datadir.Node, admin Administrator, settings []fax.Cluste
 	if err := id.Save(filepath.Join(staging, datadir.Identity)); err != nil {
 		return err
 	}
-	if err := bootstrap(staging, id, node, admin, settings, ofNodes); err != nil {
+	if err := bootstrap(staging, id, node, admin, ofNodes); err != nil {
 		return fmt.Errorf("create ledger: %w", err)
 	}
 	return durable.Rename(staging, node.Own())
@@ -71,7 +62,7 @@ func NewConfigured(node datadir.Node, admin Administrator, settings []fax.Cluste
 
 // bootstrap creates the ledger of a one-node cluster, with the first administrator and
 // member.
-func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administrator, settings []fax.ClusterSetting, ofNodes []fax.SettingEdit) (err error) {
+func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administrator, ofNodes []fax.SettingEdit) (err error) {
 	l, err := ledger.Open(filepath.Join(dir, datadir.Ledger), node.Logger)
 	if err != nil {
 		return err
@@ -98,10 +89,6 @@ func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administr
 			Hash:    admin.Hash, By: admin.Name, Node: id.Name,
 		},
 		ledger.PutNode{Node: memberRecord(node, id, now)},
-	}
-	for _, s := range settings {
-		s.By, s.At = admin.Name, now
-		commands = append(commands, ledger.PutSetting{Setting: s, Node: id.Name})
 	}
 	if len(ofNodes) > 0 {
 		change := ledger.ChangeSettings{By: admin.Name, Node: id.Name, At: now}

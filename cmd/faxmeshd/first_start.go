@@ -20,7 +20,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
 )
 
@@ -183,7 +182,7 @@ func (f *firstStart) create(ctx context.Context) error {
 		return err
 	}
 	options := f.options.Discovered(ctx, "")
-	options.Admin, options.Settings = create.Administrator{Name: defaultAdmin, Hash: hash}, agreed.Initial()
+	options.Admin = create.Administrator{Name: defaultAdmin, Hash: hash}
 	if err := durable.WriteFile(filepath.Join(options.Dir, foundingFile), nil, 0o600); err != nil {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
 	"github.com/spf13/cobra"
@@ -113,7 +112,7 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	defer unlock()
 	options := clusterOptions(f.dir, values, slog.New(slog.DiscardHandler)).Discovered(ctx, "")
 	options.Admin = create.Administrator{Name: naming.Composed(f.admin), Hash: hash}
-	options.Settings, options.NodeSettings = agreed.Initial(), f.clusterSettings(values)
+	options.NodeSettings = f.clusterSettings(values)
 	if err := cluster.Init(f.dir, options); err != nil {
 		return err
 	}

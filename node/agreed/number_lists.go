@@ -13,11 +13,10 @@ var Apart = setting("separate-calls",
 	"Numbers for which each fax gets its own call, such as `+4533123456, +4930*`. A trailing * matches any digits; `*` alone disables shared calls.",
 	noNumbers, readNumbers, writeNumbers)
 
-// sharedCalls lists the numbers for which faxes may share a call. The default is that of upgraded
-// clusters; see Initial.
+// sharedCalls lists the numbers for which faxes may share a call.
 var sharedCalls = setting("shared-calls",
-	"Numbers for which waiting faxes may share a call, such as `+4533123456, +4930*`. Many fax servers file a whole call as one document. New clusters start with `none`.",
-	"*", readNumbers, writeNumbers)
+	"Numbers for which waiting faxes may share a call, such as `+4533123456, +4930*`. Many fax servers file a whole call as one document.",
+	noNumbers, readNumbers, writeNumbers)
 
 // MayShareCall reports whether the settings let faxes to number share a call. canonical returns the
 // canonical form of an entry that was written without its country code.

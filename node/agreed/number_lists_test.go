@@ -3,6 +3,8 @@ package agreed
 import (
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 func TestNumbers(t *testing.T) {
@@ -31,18 +33,19 @@ func TestNumbers(t *testing.T) {
 }
 
 func TestMayShareCall(t *testing.T) {
+	all := fax.ClusterSetting{Name: "shared-calls", Value: "*"}
 	for name, c := range map[string]struct {
 		stored Stored
 		want   bool
 	}{
-		"new cluster":       {Initial(), false},
-		"upgraded":          {nil, true},
-		"upgraded, listed":  {Stored{{Name: "separate-calls", Value: "+4930*"}}, false},
+		"default":           {nil, false},
+		"all":               {Stored{all}, true},
+		"listed":            {Stored{all, {Name: "separate-calls", Value: "+4930*"}}, false},
 		"allowed":           {Stored{{Name: "shared-calls", Value: "+4930*"}}, true},
 		"another allowed":   {Stored{{Name: "shared-calls", Value: "+4940*"}}, false},
 		"allowed, national": {Stored{{Name: "shared-calls", Value: "0305550102"}}, true},
 		"another national":  {Stored{{Name: "shared-calls", Value: "040*"}}, false},
-		"listed, national":  {Stored{{Name: "separate-calls", Value: "030*"}}, false},
+		"listed, national":  {Stored{all, {Name: "separate-calls", Value: "030*"}}, false},
 	} {
 		inGermany := func(entry string) (string, error) { return "+49" + strings.TrimPrefix(entry, "0"), nil }
 		if got := MayShareCall(c.stored, "+49305550102", inGermany); got != c.want {

@@ -48,16 +48,10 @@ var NearNumbers = choice("near-numbers",
 	Warn, Off, Warn, Twice)
 
 // WholeDocuments makes every front end refuse a fax that would lack content, until its sender
-// consents. The default is that of upgraded clusters; see Initial.
+// consents.
 var WholeDocuments = onOff("whole-documents",
-	"Whether a fax that would lack content needs its sender's consent. If off, scripts, the API and the web client send it with a warning. New clusters start with `on`.",
-	false)
-
-// Initial returns the settings that a new cluster starts with. They are stored instead of being
-// defaults, so that an upgrade changes nothing.
-func Initial() Stored {
-	return Stored{{Name: sharedCalls.name, Value: noNumbers}, {Name: WholeDocuments.name, Value: writeOnOff(true)}, {Name: BrowserIdleLimit.name, Value: "8h"}}
-}
+	"Whether a fax that would lack content needs its sender's consent. If off, scripts, the API and the web client send it with a warning.",
+	true)
 
 // ToSupervisors is the delay before supervisors are notified of a fax that needs attention.
 var ToSupervisors = span("tell-supervisors-after",

@@ -19,5 +19,5 @@ func SignOnMaxAgeSet(stored Stored) fax.Millis {
 
 // BrowserIdleLimit is the idle timeout of the web client. It spares programs that only wait for events.
 var BrowserIdleLimit = span("browser-idle-limit",
-	"How long a browser stays signed in without activity. New clusters start with 8h. 0s means no limit.",
-	"0s", 0, 30*24*time.Hour)
+	"How long a browser stays signed in without activity. 0s means no limit.",
+	"8h", 0, 30*24*time.Hour)

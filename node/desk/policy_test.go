@@ -9,7 +9,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -85,13 +84,10 @@ func TestMachineLocks(t *testing.T) {
 	}
 }
 
-func TestNewClustersEndIdleBrowsers(t *testing.T) {
+func TestIdleBrowsersEndByDefault(t *testing.T) {
 	ground.Long(t)
 	synctest.Test(t, func(t *testing.T) {
-		north, _, w, _ := setUpWithPolicy(t, Seating{})
-		for _, s := range agreed.Initial() {
-			w.must(ledger.PutSetting{Setting: s})
-		}
+		north, _, _, _ := setUpWithPolicy(t, Seating{})
 		s, err := north.login(t.Context(), fax.Login{Account: "clerk", Password: password, Remote: from, Client: fax.WebClient})
 		if err != nil {
 			t.Fatal(err)

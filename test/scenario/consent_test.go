@@ -37,8 +37,8 @@ func (l *lab) runAtTerminal(t *testing.T, answer string, args ...string) string 
 	return string(output)
 }
 
-// TestConsent sends documents with warnings from a script and a terminal, with whole-documents off as
-// after an upgrade. TestSubmissionTable covers the setting of a new cluster.
+// TestConsent sends documents with warnings from a script and a terminal, with whole-documents off.
+// TestSubmissionTable covers the default.
 func TestConsent(t *testing.T) {
 	ground.Long(t)
 	t.Parallel()
@@ -46,7 +46,7 @@ func TestConsent(t *testing.T) {
 	n := l.initCluster(t, "north") // without lines
 	admin := n.login(t, "admin", adminPassword)
 	l.mustRun(t, "faxmesh", "login", "admin@"+n.clientAddr, "--password-file", l.file(t, "admin.pw", []byte(adminPassword)))
-	l.mustRun(t, "faxmesh", "admin", "setting", "reset", "whole-documents")
+	l.mustRun(t, "faxmesh", "admin", "setting", "set", "whole-documents", "off")
 	pdf := func(extra string) []byte {
 		w, page := new(pdftest.Writer), pdftest.Text("Findings")
 		page.Extra = extra

@@ -17,7 +17,6 @@ import (
 	"github.com/faxmesh/faxmesh/modem/class1"
 	"github.com/faxmesh/faxmesh/modem/exchange"
 	"github.com/faxmesh/faxmesh/node"
-	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -127,7 +126,6 @@ func (s *env) initOrJoin(ctx context.Context, i int, site *site) error {
 			return err
 		}
 		options.Admin = create.Administrator{Name: admin, Hash: hash}
-		options.Settings = agreed.Initial()
 		return cluster.Init(site.dir, options)
 	}
 	token, err := s.token(ctx)

@@ -34,7 +34,7 @@ func (n *Node) finishUpgrade(ctx context.Context) error {
 	if err != nil || upgraded || !n.cluster.Ledger().Supports(ledger.Revision10) {
 		return err
 	}
-	return n.cluster.Commit(ctx, ledger.FinishUpgrade{At: fax.At(time.Now()), Level: ledger.Revision10})
+	return n.cluster.Commit(ctx, ledger.FinishUpgrade{At: fax.At(time.Now()), Level: ledger.Revision10, Node: n.cluster.Name()})
 }
 
 func (n *Node) openBackups() {

@@ -173,7 +173,7 @@ func TestMailPeers(t *testing.T) {
 			c.Mail = cfg
 		}
 	}})
-	w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}})
+	w.addEva(fax.MailAccount{Notify: []string{fax.MailAllReceived}})
 	swaks := func(server, to, subject string, more ...string) {
 		runPeer(t, "swaks", append([]string{"--server", server, "--helo", "client.example.com", "--from", evaMail, "--to", to, "--header", "Subject: " + subject}, more...)...)
 	}

@@ -55,7 +55,7 @@ func TestMailRoundTrip(t *testing.T) {
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		server := w.startMailServer(&mailServer{})
 		const copier, to = "copier@example.com", "FAX=0301/T33S=12@fax.example.com"
-		admin := w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}, Senders: []string{evaMail, copier}})
+		admin := w.addEva(fax.MailAccount{Notify: []string{fax.MailAllReceived}, Senders: []string{evaMail, copier}})
 		if err := admin.PutMailAccount(testContext(t), fax.MailAccount{Account: "admin", Address: "Copier@example.com"}); fax.KindOf(err) != fax.Exists {
 			t.Errorf("two accounts share a sender: %v", err)
 		}
@@ -199,10 +199,10 @@ func TestMailServerAway(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
-		admin := w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}, Link: true})
+		admin := w.addEva(fax.MailAccount{Notify: []string{fax.MailAllReceived}, Link: true})
 		for _, name := range []string{"former", "unknown"} {
 			if err := errors.Join(admin.AddAccount(testContext(t), name, password, fax.IndividualReceived),
-				admin.PutMailAccount(testContext(t), fax.MailAccount{Account: name, Address: name + "@example.com", Notify: []string{fax.MailReceived}})); err != nil {
+				admin.PutMailAccount(testContext(t), fax.MailAccount{Account: name, Address: name + "@example.com", Notify: []string{fax.MailAllReceived}})); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -242,7 +242,7 @@ func TestMailServerAway(t *testing.T) {
 func TestWaitingMailObeysNewSettings(t *testing.T) {
 	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
-		received := []string{fax.MailReceived}
+		received := []string{fax.MailAllReceived}
 		admin := w.addEva(fax.MailAccount{Notify: received})
 		put := func(account, address string, link bool) {
 			if err := admin.PutMailAccount(testContext(t), fax.MailAccount{Account: account, Address: address, Notify: received, Link: link}); err != nil {
@@ -286,7 +286,7 @@ func TestMailSurvivesNode(t *testing.T) {
 					}
 					return nil
 				}})
-				send(t, w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}}), "0301", 1)
+				send(t, w.addEva(fax.MailAccount{Notify: []string{fax.MailAllReceived}}), "0301", 1)
 				first := server.await(t, "Fax from")
 				if step == "stored" { // the reply was lost, so another node repeats the mail
 					for start := time.Now(); len(server.with("")) < 2; time.Sleep(time.Second) {
@@ -392,7 +392,7 @@ func TestMailboxSurvivesNode(t *testing.T) {
 func TestTakingAFaxSendsNoMail(t *testing.T) {
 	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
-		w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}})
+		w.addEva(fax.MailAccount{Notify: []string{fax.MailAllReceived}})
 		server := w.startMailServer(&mailServer{})
 		for _, c := range []ledger.Command{
 			ledger.PutDepartment{Name: "ward", New: true, Edit: fax.DepartmentEdit{Members: []string{"eva"}}},

@@ -16,16 +16,23 @@ const (
 // part of the account's event stream.
 const EventMailRefused EventKind = "mail-refused"
 
+// EventUnassigned reports that a received fax has no recipient. It too is only mailed.
+const EventUnassigned EventKind = "unassigned"
+
 // Topics that an account can have mailed.
 const (
-	MailReceived = "received" // received faxes that the account may see
+	MailReceived = "received" // the faxes of the account and its departments, and a link to unassigned ones that it sees
 	MailSent     = "sent"
 	MailFailed   = "failed" // faxes that failed, or that wait for the sender's decision
 	MailAlarms   = "alarms" // for administrators only
+
+	MailAllReceived = "all-received" // MailReceived, and every other fax for an account with the right see-received
 )
 
 // MailTopics returns the values allowed in MailAccount.Notify.
-func MailTopics() []string { return []string{MailReceived, MailSent, MailFailed, MailAlarms} }
+func MailTopics() []string {
+	return []string{MailReceived, MailSent, MailFailed, MailAlarms, MailAllReceived}
+}
 
 // MailAccount holds the mail settings of an account.
 type MailAccount struct {
@@ -36,7 +43,7 @@ type MailAccount struct {
 	// list is empty, Address is the only one. An address can send for only one account.
 	// *@example.com stands for the addresses in that domain that send for no other account.
 	Senders []string `msgpack:"s,omitempty" json:"senders,omitempty"`
-	// Notify lists what is mailed: received, sent, failed, alarms.
+	// Notify lists what is mailed: received, sent, failed, alarms, all-received.
 	Notify []string `msgpack:"n,omitempty" json:"notify,omitempty"`
 	// Link replaces the attached fax with a link to the web client.
 	Link bool `msgpack:"l,omitempty" json:"link,omitempty"`

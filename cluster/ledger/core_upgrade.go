@@ -7,6 +7,7 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 type FinishUpgrade struct {
 	At    fax.Millis `msgpack:"t"`
 	Level int        `msgpack:"l,omitempty"` // 0 stands for Revision7
+	Node  string     `msgpack:"d,omitempty"` // the proposer, which mails the notices; since Revision10
 }
 
 func (c FinishUpgrade) apply(d *delta) (*fax.Job, error) {
@@ -15,6 +16,7 @@ func (c FinishUpgrade) apply(d *delta) (*fax.Job, error) {
 	}
 	if c.Level >= Revision10 && !d.has(inMeta, keyUpgraded10) {
 		d.put(inMeta, keyUpgraded10, []byte(number64(uint64(c.At))))
+		d.migrateObserverMail(c.Node, c.At)
 	}
 	return nil, nil
 }

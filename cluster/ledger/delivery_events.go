@@ -10,27 +10,32 @@ import (
 // EventsKept is the number of events retained per account; older ones are deleted.
 const EventsKept = fax.EventsKept
 
-// notify appends an event to an account's stream. It does nothing if the account no longer
-// exists.
+// notify appends an event to an account's stream, and mails it if the account has subscribed to it. It
+// does nothing if the account no longer exists.
 func (d *delta) notify(o owner, e fax.Event) {
-	key := fax.Fold(o.Name)
-	r := load[accountRecord](d, inAccounts, key)
+	r := load[accountRecord](d, inAccounts, fax.Fold(o.Name))
 	if r == nil || r.Born != o.Born {
 		return
 	}
 	d.mailEvent(r.Account.Name, e)
+	d.appendEvent(r.Account.Name, e)
+}
+
+// appendEvent appends an event to the stream of an existing account.
+func (d *delta) appendEvent(account string, e fax.Event) {
+	key := fax.Fold(account)
 	if d.tentative != 0 {
 		if d.eventCounts == nil {
 			d.eventCounts = make(map[string]uint64)
 		}
-		e.Account, e.Seq = r.Account.Name, d.tentative+d.eventCounts[key]
+		e.Account, e.Seq = account, d.tentative+d.eventCounts[key]
 		d.eventCounts[key]++
 		d.store(inEvents, eventKey(key, e.Seq), e)
 		return
 	}
 	base := d.number(inMeta, keyEventBase)
 	seq := max(d.lastEvent(key), base) + 1
-	e.Account, e.Seq = r.Account.Name, seq
+	e.Account, e.Seq = account, seq
 	d.store(inEvents, eventKey(key, seq), e)
 	d.put(inEventSeq, key, []byte(number64(seq)))
 	switch {

@@ -113,9 +113,15 @@ func (d *delta) mailEvent(account string, e fax.Event) {
 	case e.Kind == fax.EventSent:
 		byMail = false
 	}
-	if slices.Contains(m.Notify, topic) || d.mailedByGroup(account, topic) || byMail && topic != fax.MailReceived {
+	if d.subscribes(m, topic) || byMail && topic != fax.MailReceived {
 		d.enqueue(fax.Target{Kind: fax.KindMail, Address: m.Address, Link: m.Link}, e)
 	}
+}
+
+// subscribes reports whether an account is mailed a topic, by its own settings or by MailGroupsSetting.
+func (d *delta) subscribes(m *fax.MailAccount, topic string) bool {
+	implied := topic == fax.MailReceived && slices.Contains(m.Notify, fax.MailAllReceived)
+	return implied || slices.Contains(m.Notify, topic) || d.mailedByGroup(m.Account, topic)
 }
 
 // mailedAs returns the Message-ID of the mail that submitted j, which may be nil.

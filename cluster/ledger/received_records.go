@@ -141,7 +141,7 @@ func (d *delta) distribute(f *receivedRecord, before *location, entry fax.Activi
 		d.enqueueReceived(&arrival, targets)
 		told := append(assigned, members...)
 		d.notifyRecipients(f, told, fax.EventReceived, f.Node, entry.At)
-		d.notifyByRight(fax.MaySeeReceived, told, f.event(fax.EventReceived, f.Node, entry.At))
+		d.notifyObservers(f, told, targets, entry.At)
 		d.announceAnswer(f)
 	}
 	d.forward(f, forwards, entry.Node, entry.At) // an island dials only the forwards reserved for it

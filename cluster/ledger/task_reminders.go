@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -83,8 +82,7 @@ func (c Remind) apply(d *delta) (*fax.Job, error) {
 // mail queues the reminder for an account that gets mail about received or failed faxes.
 func (c Remind) mail(d *delta, o Overdue) {
 	m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(o.Account))
-	wants := func(topic string) bool { return slices.Contains(m.Notify, topic) || d.mailedByGroup(o.Account, topic) }
-	if m == nil || !wants(fax.MailReceived) && !wants(fax.MailFailed) {
+	if m == nil || !d.subscribes(m, fax.MailReceived) && !d.subscribes(m, fax.MailFailed) {
 		return
 	}
 	text := fmt.Sprintf("Urgent, returned, failed or unread: %d\nWaiting for more than a day: %d", o.Counts.Pressing, o.Counts.Older)

@@ -20,7 +20,7 @@ type Mail interface {
 type MailSettings struct {
 	Address string   `json:"address"`            // receives all mail for the account
 	Senders []string `json:"senders,omitempty"`  // addresses that may send faxes by mail; default: address
-	Notify  []string `json:"notify,omitempty"`   // what is mailed: received, sent, failed, alarms
+	Notify  []string `json:"notify,omitempty"`   // what is mailed: received, sent, failed, alarms, all-received
 	Link    bool     `json:"link,omitempty"`     // mail a link instead of the fax
 	NoCover bool     `json:"no_cover,omitempty"` // fax only the attachments of a mail
 }
@@ -29,7 +29,7 @@ type MailSettings struct {
 type MailChange struct {
 	Address *string   `json:"address,omitempty"`  // receives all mail for the account; required if it has none
 	Senders *[]string `json:"senders,omitempty"`  // addresses that may send faxes by mail; [] means address
-	Notify  *[]string `json:"notify,omitempty"`   // what is mailed: received, sent, failed, alarms
+	Notify  *[]string `json:"notify,omitempty"`   // what is mailed: received, sent, failed, alarms, all-received
 	Link    *bool     `json:"link,omitempty"`     // mail a link instead of the fax
 	NoCover *bool     `json:"no_cover,omitempty"` // fax only the attachments of a mail
 }

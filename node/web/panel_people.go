@@ -24,7 +24,13 @@ var mailPanel = panel{
 }
 
 func (r *request) mailTopics() []option {
-	return []option{{fax.MailReceived, r.T("Received")}, {fax.MailSent, r.T("Sent")}, {fax.MailFailed, r.T("Failed")}, {fax.MailAlarms, r.T("Alarms")}}
+	return []option{
+		{fax.MailReceived, r.T("Received")},
+		{fax.MailSent, r.T("Sent")},
+		{fax.MailFailed, r.T("Failed")},
+		{fax.MailAlarms, r.T("Alarms")},
+		{fax.MailAllReceived, r.T("Everybody's received faxes")},
+	}
 }
 
 // mailTopicLabels translates the notifications of a mail account.

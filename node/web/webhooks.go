@@ -160,6 +160,7 @@ var eventNames = map[fax.EventKind]string{
 	fax.EventUndelivered: msg("undelivered#event"),
 	fax.EventNeglected:   msg("neglected#event"),
 	fax.EventMailRefused: msg("mail-refused#event"),
+	fax.EventUnassigned:  msg("unassigned#event"),
 
 	fax.EventDSNDelivered: msg("sent#event"),
 	fax.EventDSNFailed:    msg("failed#event"),

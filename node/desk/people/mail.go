@@ -44,21 +44,29 @@ func (p People) checkMail(a fax.Account, m fax.MailAccount) error {
 			return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
 		}
 	}
-	return cmp.Or(p.CheckMailReceivers(m.Address), p.checkAlarmMail(m))
+	return cmp.Or(p.CheckMailReceivers(m.Address), p.checkTopics(m))
 }
 
-// checkAlarmMail returns an error if m subscribes an account to alarms that would get none. A former
-// administrator's subscription does not prevent other changes.
-func (p People) checkAlarmMail(m fax.MailAccount) error {
+// checkTopics returns an error if m adds a topic for which the account lacks the right. A subscription
+// that has outlasted its right does not prevent other changes.
+func (p People) checkTopics(m fax.MailAccount) error {
 	stored, err := p.Ledger.MailAccount(m.Account)
-	if err != nil || m.Address == "" || !slices.Contains(m.Notify, fax.MailAlarms) || slices.Contains(stored.Notify, fax.MailAlarms) {
+	adds := func(topic string) bool {
+		return slices.Contains(m.Notify, topic) && !slices.Contains(stored.Notify, topic)
+	}
+	if err != nil || m.Address == "" || !adds(fax.MailAlarms) && !adds(fax.MailAllReceived) {
 		return err
 	}
 	a, _, err := p.Ledger.Account(m.Account)
-	if err == nil && !a.Rights.Has(fax.MayAdminister) {
+	switch {
+	case err != nil:
+		return err
+	case adds(fax.MailAlarms) && !a.Rights.Has(fax.MayAdminister):
 		return fax.Errorf(fax.Invalid, "only administrators get alarms, and %s is not one", a.Name)
+	case adds(fax.MailAllReceived) && !a.Rights.Has(fax.MaySeeReceived):
+		return fax.Errorf(fax.Invalid, "%s cannot be mailed everybody's faxes without the right see-received", a.Name)
 	}
-	return err
+	return nil
 }
 
 // checkNewMail is checkMail for an account that is about to be added.

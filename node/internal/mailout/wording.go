@@ -79,6 +79,9 @@ func Notice(e fax.Event, j fax.Job, link string, zone *time.Location) Message {
 		return Message{Subject: "A change of access to faxes", Text: paragraphs(e.Text, when+row("By", e.By))}
 	case fax.EventReminder:
 		return Message{Subject: "Faxes are waiting", Text: paragraphs("Some faxes under Inbox or Waiting are overdue.", e.Text, when, link)}
+	case fax.EventUnassigned:
+		text := "A fax has arrived that belongs to no person or department. Open it under Unassigned, and pass it on."
+		return Message{Subject: "New fax without a recipient", Text: paragraphs(text, when+row("ID", e.Fax), link)}
 	case fax.EventMailRefused:
 		return Message{Subject: "Your mail was NOT faxed", Text: paragraphs(e.Text, when), Refusal: true}
 	case EventFileChanged:

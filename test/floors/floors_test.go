@@ -217,3 +217,14 @@ func repository(t *testing.T) string {
 	}
 	return dir
 }
+
+// linked adds pkg and the packages of the module that it depends on to set, and returns set.
+func linked(graph map[string][]string, pkg string, set map[string]bool) map[string]bool {
+	set[pkg] = true
+	for _, path := range graph[pkg] {
+		if ours, ok := strings.CutPrefix(path, module); ok && !set[ours] {
+			linked(graph, ours, set)
+		}
+	}
+	return set
+}

@@ -2,6 +2,8 @@ package floors
 
 import (
 	"go/ast"
+	"go/parser"
+	"go/token"
 	"go/types"
 	"path/filepath"
 	"slices"
@@ -23,7 +25,7 @@ func TestNodeOnlyAssembles(t *testing.T) {
 		t.Errorf("package node has %d source files, want 1 to %d; move a feature to node/internal", len(names), maxNodeFiles)
 	}
 	for _, name := range names {
-		if embedsNode(newChecker(t).parse(name, nil)) {
+		if embedsNode(parse(t, name, nil)) {
 			t.Errorf("a type in node/%s embeds Node or parts; give it the components that it uses", filepath.Base(name))
 		}
 	}
@@ -38,7 +40,7 @@ func TestEmbedsNode(t *testing.T) {
 		"type a struct{ fax.Node }":         false,
 		"func f(*Node) *Node":               false,
 	} {
-		if got := embedsNode(newChecker(t).parse("a.go", "package node; "+source)); got != want {
+		if got := embedsNode(parse(t, "a.go", "package node; "+source)); got != want {
 			t.Errorf("%s: got %t, want %t", source, got, want)
 		}
 	}
@@ -55,4 +57,13 @@ func embedsNode(file *ast.File) bool {
 		}
 	}
 	return false
+}
+
+// parse parses source, or the named file if source is nil.
+func parse(t *testing.T, name string, source any) *ast.File {
+	file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
 }

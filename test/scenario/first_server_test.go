@@ -102,7 +102,7 @@ func (h *debianHost) join(t *testing.T, command, site string) string {
 func (b *browser) joinCommand() string {
 	b.t.Helper()
 	b.open("/admin/join")
-	b.script(`document.querySelector("[name=kind][value=main]")?.click(); ""`) // release 0.8 does not ask
+	b.script(`document.querySelector("[name=kind][value=main]").click(); ""`)
 	b.submit("Create join command", "Run this command")
 	return b.script(`document.getElementById("join-command").innerText`)
 }

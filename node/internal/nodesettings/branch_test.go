@@ -45,8 +45,6 @@ func TestBranchSetting(t *testing.T) {
 		{name: "an exchange", before: "Munich: NODE.BRANCH=1", change: "Berlin: NODE.BRANCH=1 Munich: NODE.BRANCH", branches: "Berlin"},
 		{name: "the other may not vote", south: func(n *fax.Node) { n.NoVote = true }, change: "Berlin: NODE.BRANCH=1", refusal: lastMain},
 		{name: "a server without a site is a main server", south: func(n *fax.Node) { n.Site = "" }, change: "Berlin: NODE.BRANCH=1", branches: "Berlin"},
-		{name: "an older server", south: func(n *fax.Node) { n.Knows = ledger.Revision8 }, change: "Bonn: NODE.BRANCH=1", refusal: "not yet upgraded: south"},
-		{name: "a reset beside an older server", south: func(n *fax.Node) { n.Knows = ledger.Revision8 }, change: "Bonn: NODE.BRANCH"},
 		{name: "no main site is left", before: "Berlin: NODE.BRANCH=1 Ulm: NODE.BRANCH=1", south: func(n *fax.Node) { n.Site = "Berlin" },
 			change: "Bonn: NODE.BRANCH=1 Ulm: NODE.BRANCH", branches: "Berlin Bonn"},
 	} {

@@ -133,8 +133,7 @@ func (r report) changesDetails(known ledger.ExternalPerson) bool {
 		!lags(earlier.FullName, p.FullName, stored.FullName) && !lags(earlier.Fax, p.Fax, stored.Fax)
 }
 
-// withGroups returns known with the groups that r's server reports. Nodes of release 0.8 compare
-// the reading with their own.
+// withGroups returns known with the groups that r's server reports.
 func (r report) withGroups(known ledger.ExternalPerson, memberOf []string, m directory.Membership) ledger.ExternalPerson {
 	if known.Groups.Server == "" || !slices.Equal(known.MemberOf, memberOf) {
 		known.Groups, known.MemberOf = ledger.Reading{Server: r.Server, Stamp: m.Newest(), At: r.At}, memberOf

@@ -16,28 +16,28 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
 
-// ownBucket is a bucket05. As in any program of that release, its errors are its own.
+// ownBucket has only the methods that the manual asks of a program's bucket. Its errors are its own.
 type ownBucket struct {
-	commonBucket
+	objectstore.BasicBucket
 	versioned atomic.Bool
 }
 
 func (b *ownBucket) Versioned(context.Context) (bool, error) { return b.versioned.Load(), nil }
 
 func (b *ownBucket) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
-	body, size, err := b.commonBucket.Get(ctx, name)
+	body, size, err := b.BasicBucket.Get(ctx, name)
 	if err != nil {
 		err = errors.New("no such key")
 	}
 	return body, size, err
 }
 
-func TestBucketOfRelease05(t *testing.T) {
+func TestOwnBucket(t *testing.T) {
 	ground.Long(t)
 	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		north, objects := w.nodes["north"], &storetest.Bucket{}
-		bucket := &ownBucket{commonBucket: objects}
-		reconfigure(t, north, "OBJECTSTORE", func(c *Config) { c.ObjectStore.Bucket = bucket05(bucket) })
+		bucket := &ownBucket{BasicBucket: objects}
+		reconfigure(t, north, "OBJECTSTORE", func(c *Config) { c.ObjectStore.Bucket = bucket })
 		admin := w.login("north", "admin")
 		job := sendAt(t, admin, "0221123456", time.Now().Add(time.Hour))
 		must(admin.Direct(testContext(t), job.ID, fax.Cancelled))(t)

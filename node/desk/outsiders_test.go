@@ -25,7 +25,6 @@ func TestOutsiders(t *testing.T) {
 		{"clerk ask doctor, clerk split, " + part, doctor, "clerk other"},
 		{answered + ", doctor split-by-command, " + part, doctor, "clerk other doctor"},
 		{"clerk ask expert, expert answer, clerk ask doctor, doctor split, " + part, doctor, "doctor (clerk) (other)"},
-		{"old-peer, clerk send doctor, doctor answer, clerk split, " + part, doctor, "clerk other"},
 
 		// Taking back
 		{"clerk ask doctor, later, other withdraw doctor", ward, "clerk other"},
@@ -37,7 +36,7 @@ func TestOutsiders(t *testing.T) {
 		{"clerk ask doctor, clerk split, other withdraw doctor, " + part, ward, "clerk other"},
 		{"clerk ask doctor, doctor split, other withdraw doctor, " + part, ward, "clerk other"},
 		{"clerk ask doctor, clerk ask-page doctor, other withdraw doctor, " + part, doctor, "doctor (clerk) (other)"},
-		{"old-peer, clerk send doctor, doctor answer, clerk split, new-peer, " + part + ", other withdraw doctor", ward, "clerk other"},
+		{"old-peer, clerk send doctor, doctor done+, clerk split, new-peer, " + part + ", other withdraw doctor", ward, "clerk other"},
 		{"clerk ask doctor, doctor split, " + part + ", clerk pass-on lab, open batch, other withdraw doctor, " + part, "doctor tech reader", ""},
 		{"clerk ask doctor, clerk split, clerk pass-on lab, tech withdraw doctor, " + part, doctor, "clerk other"},
 		{"open private, clerk ask doctor, clerk split, admin withdraw doctor, " + part, "clerk reader", "clerk"},
@@ -56,8 +55,7 @@ func TestOutsiders(t *testing.T) {
 		{"open private, " + answered + ", clerk done, admin share lab, admin withdraw @lab", "clerk doctor reader", "nobody"},
 		{"clerk take, admin withdraw @ward", "clerk reader", "clerk"},
 		{"clerk ask doctor, doctor split, " + part + ", doctor answer, admin withdraw @ward", "doctor reader", "doctor"},
-		{"old-peer, clerk send doctor, doctor answer, admin withdraw @ward", "doctor reader", "nobody"},
-		{"old-peer, clerk send doctor, doctor answer, new-peer, admin withdraw @ward", "doctor reader", "doctor"},
+		{"old-peer, clerk send doctor, doctor done+, new-peer, admin withdraw @ward", "doctor reader", "doctor"},
 		{answered + ", clerk done, admin withdraw @ward", "doctor reader", "nobody"},
 		{"open both, tech done, admin withdraw @ward", "tech reader", "nobody"},
 		{"open private, admin share lab, clerk done, admin withdraw @lab", "clerk reader", "nobody"},

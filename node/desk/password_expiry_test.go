@@ -122,18 +122,9 @@ func TestExpiryLocksNoAdministratorOut(t *testing.T) {
 }
 
 func TestRefusedExpiryChangesNothing(t *testing.T) {
-	for name, prepare := range map[string]func(*testCluster){
-		"without a quorum": func(w *testCluster) { w.cut(true) },
-		"beside release 0.8": func(w *testCluster) {
-			w.must(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("0a", 32), Knows: ledger.Revision8}})
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			d, w := setUp(t)
-			prepare(w)
-			wantKind(t, "expiry", d.ExpirePasswords(t.Context(), PasswordExpiry{}), fax.Unavailable)
-			w.cut(false)
-			login(t, d, "clerk")
-		})
-	}
+	d, w := setUp(t)
+	w.cut(true)
+	wantKind(t, "expiry without a quorum", d.ExpirePasswords(t.Context(), PasswordExpiry{}), fax.Unavailable)
+	w.cut(false)
+	login(t, d, "clerk")
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// newTeamFor is newFilingTeam, except for a story that starts beside the previous release.
+// newTeamFor is newFilingTeam, except for a story that starts under the rules of release 0.8.
 func newTeamFor(t *testing.T, story string) *team {
 	if strings.HasPrefix(story, "old-peer") {
 		return newFilingTeamAfter(t, "old-peer")
@@ -188,7 +188,6 @@ func TestIntentStories(t *testing.T) {
 		{"open private, clerk done, cli clerk hand other, reader take anyway, reader ask clerk, cli reader release, " +
 			"clerk away doctor, doctor ask reader, reader answer", "clerk doctor"},
 		// The upgrade
-		{"old-peer, clerk ask doctor !unavailable, clerk hand-over doctor !unavailable, clerk send doctor, doctor answer", unclaimed},
 		{"old-peer, clerk send doctor, new-peer, doctor finish !conflict, doctor answer", unclaimed},
 		{"old-peer, clerk send doctor, new-peer, doctor enter", unclaimed},
 		{"clerk send doctor, doctor hand-over locum, locum done", unclaimed},

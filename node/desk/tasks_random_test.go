@@ -24,7 +24,7 @@ var (
 	commandVerbs = strings.Fields("hand hand hand comment take take done done done release release recall reopen junk trash restore")
 	staffVerbs   = strings.Fields("away back back blocked unblocked unblocked leaves joins")
 
-	// upgradeVerbs are drawn while the rules of the previous release apply. Those can lose a task by commands,
+	// upgradeVerbs are drawn while the rules of release 0.8 apply. Those can lose a task by commands,
 	// absences and Give back, and an answer ends a task that was taken.
 	upgradeVerbs = slices.DeleteFunc(slices.Clone(taskVerbs), func(verb string) bool { return verb == "take" || verb == "release" })
 

@@ -125,7 +125,7 @@ func (p partialVisit) Work(ctx context.Context, list fax.List, id, _ string) (fa
 func (p partialVisit) Act(ctx context.Context, r fax.TaskRequest) (err error) {
 	switch {
 	case r.Action == fax.ActionNote:
-	case r.Action == fax.ActionSend && len(r.Parts) == 0:
+	case (r.Action == fax.ActionSend || r.Action == fax.ActionAsk) && len(r.Parts) == 0:
 		err = p.AssignTo(ctx, r.Fax, r.Accounts, r.Departments)
 	case r.Action == fax.ActionCopyPages:
 		err = p.Split(ctx, r.Fax, r.Parts[0].ID, r.Parts[0].Pages)

@@ -26,17 +26,12 @@ type intentHints struct {
 func (r *request) labelIntents(o *forwardOffer, id string) {
 	list, several := fax.List(r.FormValue("list")), r.FormValue("several")
 	work, _ := r.visit.Work(r.Context(), list, id, "") // sending reports the error
-	o.Action = r.T("Ask %s", o.Name)
-	if work.Intents {
-		o.HandOver = r.T("Hand over to %s", o.Name)
-	}
+	o.Action, o.HandOver = r.T("Ask %s", o.Name), r.T("Hand over to %s", o.Name)
 	for i, holders := range [][]string{nil, work.TakesFrom} {
 		f, _ := r.visit.Forecast(r.Context(), fax.TaskRequest{Fax: id, List: list, Accounts: o.receiver.accounts, Holders: holders}) // likewise
 		switch {
 		case f.Returns && several == "":
 			o.Action, o.HandOver = r.T("Return to %s", r.partyNames(f.AfterAsk)), ""
-		case !work.Intents: // Done on an older server follows the comments
-			o.Hints[i].Ask = r.T("Until all servers are upgraded, it may come back only with a comment")
 		case several == "asked":
 			o.Hints[i] = intentHints{r.T("The faxes come back"), r.T("Only questions to you come back, to those who asked")}
 		case several != "":
@@ -90,8 +85,8 @@ type undecidedHolders []holderChoice
 
 func (undecidedHolders) Error() string { return "a colleague has this fax" }
 
-// addIntents makes each request that sends a fax to colleagues an ask or a hand-over, as the posted form says. Beside
-// a node of the previous release, a question remains a fax.ActionSend. It may fail with undecidedHolders.
+// addIntents makes each request that sends a fax to colleagues an ask or a hand-over, as the posted form says.
+// It may fail with undecidedHolders.
 func (r *request) addIntents(requests ...*fax.TaskRequest) error {
 	var undecided []string
 	var tasks []fax.Task
@@ -99,16 +94,14 @@ func (r *request) addIntents(requests ...*fax.TaskRequest) error {
 		if q.Action != fax.ActionSend || len(q.Accounts) == 0 {
 			continue
 		}
-		work, _ := r.visit.Work(r.Context(), q.List, q.Fax, "") // the action reports the error
-		switch {
-		case r.field(intentField) == string(fax.ActionHandOver):
+		q.Action = fax.ActionAsk
+		if r.field(intentField) == string(fax.ActionHandOver) {
 			q.Action = fax.ActionHandOver
-		case work.Intents:
-			q.Action = fax.ActionAsk
 		}
-		if !work.Intents || len(q.Parts) > 0 {
+		if len(q.Parts) > 0 {
 			continue
 		}
+		work, _ := r.visit.Work(r.Context(), q.List, q.Fax, "") // the action reports the error
 		tasks = append(tasks, work.Tasks...)
 		for _, holder := range work.TakesFrom {
 			switch {

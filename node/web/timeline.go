@@ -38,9 +38,7 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 		return workView{}, err
 	}
 	v := workView{Work: work, Seen: versions{id: work.Version}.String(), ReturnName: r.partyNames(work.ReturnsTo)}
-	if work.Intents {
-		v.Choices = r.holderChoices(work.TakesFrom, work.Tasks)
-	}
+	v.Choices = r.holderChoices(work.TakesFrom, work.Tasks)
 	r.addFilings(&v, id)
 	for _, task := range work.Tasks {
 		if task.Destination != "" {

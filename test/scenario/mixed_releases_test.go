@@ -167,11 +167,9 @@ func (r *rollingFixture) officeWork(t *testing.T, n *node) {
 	if err := errors.Join(admin.AssignTo(ctx, id, []string{name}, []string{ward}), clerk.Comment(ctx, id, "seen"), clerk.SetTitle(ctx, id, name)); err != nil {
 		t.Fatalf("triage at %s: %v", n.name, err)
 	}
-	for _, action := range []fax.Action{fax.ActionAsk, fax.ActionHandOver} { // an older node would ignore the intent
-		_, err := clerk.MoveTask(ctx, fax.TaskRequest{Fax: id, Action: action, Accounts: []string{"admin"}})
-		if kind := fax.KindOf(err); kind != fax.Unavailable && kind != fax.Unsupported {
-			t.Errorf("%s at %s returns %v, want a refusal until all nodes are upgraded", action, n.name, err)
-		}
+	everything := fax.MailAccount{Account: "admin", Address: "it@example.com", Notify: []string{fax.MailAllReceived}}
+	if err := admin.PutMailAccount(ctx, everything); err == nil { // an older node would refuse what the others store
+		t.Errorf("%s accepts the topic all-received before all nodes are upgraded", n.name)
 	}
 	for _, action := range []fax.Action{fax.ActionDone, fax.ActionReopen} {
 		if result := must(clerk.Triage(ctx, action, []string{id}))(t); !result[0].Changed {

@@ -21,16 +21,13 @@ func storedAction(r fax.TaskRequest, w fax.Work) (action, intent fax.Action, err
 	case len(w.ReturnsTo) == 0:
 		return "", "", fax.Errorf(fax.Conflict, "this fax has nobody to return to")
 	}
-	if w.Intents {
-		intent = fax.ActionAnswer
-	}
 	switch holds := w.Can(fax.ActionDone); {
 	case !holds && r.Text == "":
 		return "", "", fax.Errorf(fax.Conflict, "this fax is no longer with you; a late answer needs a comment")
 	case !holds:
-		return fax.ActionReply, intent, nil
-	case w.Asked && (w.Intents || w.DoneReturns || r.Text != ""):
-		return fax.ActionDone, intent, nil
+		return fax.ActionReply, fax.ActionAnswer, nil
+	case w.Asked:
+		return fax.ActionDone, fax.ActionAnswer, nil
 	}
 	return fax.ActionRelease, "", nil
 }

@@ -152,6 +152,7 @@ func (r *request) signOut() error {
 	r.visit.End(errNotSignedIn)
 	r.w.Header().Set("Clear-Site-Data", `"cache"`) // earlier releases let browsers store pages
 	r.clearCookie(r.w, r.Request)
+	r.setSignOnCookie(r.w, r.Request, returnedCookie, "1", signedOutSeconds)
 	http.Redirect(r.w, r.Request, "/sign-in", http.StatusSeeOther)
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -89,5 +90,17 @@ func TestKeyIsShownOnlyWhenDeskAsksForCode(t *testing.T) {
 		if shown := form.Key != ""; shown != want {
 			t.Errorf("%s: key shown %t, want %t", kind, shown, want)
 		}
+	}
+}
+
+// The provider's session may outlast the browser, so the note to ask for a new login must too.
+func TestSignOutOutlastsTheBrowser(t *testing.T) {
+	b := newCluster(t).browser(fax.Individual)
+	cookies := b.post("/sign-out", nil).Result().Cookies()
+	lasts := func(c *http.Cookie) bool {
+		return c.Name == returnedCookie && c.Path == signOnPath && c.MaxAge > 30*24*60*60
+	}
+	if !slices.ContainsFunc(cookies, lasts) {
+		t.Errorf("signing out sets the cookies %v", cookies)
 	}
 }

@@ -28,7 +28,9 @@ const (
 	// returnedCookie marks a browser that has returned from the provider before. The provider's own
 	// session outlasts a sign-out, an idle timeout and a refusal here. A later sign-on therefore asks
 	// for a new login, or the next user of a shared computer would get the last one's account.
-	returnedCookie = "faxmesh-signed-on"
+	// After a sign-out, the cookie outlasts the browser, as the provider's session may.
+	returnedCookie   = "faxmesh-signed-on"
+	signedOutSeconds = 400 * 24 * 60 * 60 // the most that browsers allow
 )
 
 // startSignOn sends the browser to the identity provider.

@@ -19,7 +19,7 @@ type (
 		At   fax.Millis      `msgpack:"t"`
 	}
 	// UnlinkAccount makes an external account a local one without a password. It revokes the
-	// account's sessions, API tokens and printer address, and the memberships from the provider.
+	// account's sessions, second factor, API tokens and printer address, and the memberships from the provider.
 	// After PrepareLink, it only cancels that.
 	UnlinkAccount struct {
 		Name string     `msgpack:"n"`
@@ -107,6 +107,9 @@ func (d *delta) unlink(r *accountRecord, s stamp) {
 	d.revokeLogins(r)
 	d.dropPrinterSecret(r.Account.Name)
 	d.dropSignature(r.owner())
+	if d.usesRevision10() {
+		r.TOTP = nil
+	}
 	if m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(r.Account.Name)); m != nil && m.Address == e.Mail {
 		d.dropMailAccount(r.Account.Name)
 	}

@@ -57,3 +57,21 @@ func TestLinkAccount(t *testing.T) {
 	wantMail("2@example.org", "")
 	must(t, l, SetPassword{Name: "alee", Hash: "h"})
 }
+
+func TestSecondFactorDoesNotPassToAnotherPerson(t *testing.T) {
+	l := fresh(t)
+	must(t, l, FinishUpgrade{Level: Revision10})
+	must(t, l, account("chief", fax.MayAdminister))
+	must(t, l, account("alee", fax.Individual))
+	a, _, _ := l.Account("alee")
+	must(t, l, SetTOTP{Name: "alee", Epoch: a.Epoch, TOTP: TOTP{Secret: []byte("sealed")}})
+	for _, c := range []struct {
+		id    string
+		stays bool
+	}{{"1", true}, {"2", false}} {
+		must(t, l, LinkAccount{Link: fax.AccountLink{Account: "alee", Person: person(c.id, "ann").Person}})
+		if got := linked(t, l, c.id).TOTP; got != c.stays {
+			t.Errorf("after linking to person %s, the account has a second factor: %t", c.id, got)
+		}
+	}
+}

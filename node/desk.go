@@ -91,6 +91,7 @@ func (n *Node) openDesk(cfg Config) error {
 		Numbers:     n.dialling,
 		NumbersOf:   n.dialling.NumbersOf,
 		Roaming:     n.cluster.Roaming(),
+		Mirrored:    n.mirrors,
 		Sites:       n.overview,
 		Activator:   n,
 		Waits:       func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) },

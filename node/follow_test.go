@@ -178,6 +178,10 @@ func TestOneNodeMirrorsTheDirectory(t *testing.T) {
 		for i, name := range names {
 			reconfigure(t, w.nodes[name], "DIRECTORY", func(c *Config) { c.Directory = &Directory{Source: &sources[i], Book: "Staff", Every: time.Minute} })
 		}
+		entry := fax.EntryChange{Now: &fax.Entry{ID: "e1", Name: "Pharmacy"}}
+		if _, err := w.login("north", "admin").EditBook(testContext(t), "staff", entry); fax.KindOf(err) != fax.Conflict {
+			t.Errorf("an edit that the directory would undo returns %v", err)
+		}
 		for _, want := range []string{"1 0 0", "1 1 0"} {
 			time.Sleep(50 * time.Second)
 			if got := fmt.Sprint(sources[0].Load(), sources[1].Load(), sources[2].Load()); got != want {

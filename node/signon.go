@@ -107,3 +107,9 @@ func (n *Node) openBookMirror() {
 		n.mirror.Start(ctx, (*bookmirror.Directory)(cfg.Directory), cfg.Place.Country, cfg.Digests["DIRECTORY"], wg)
 	}, "DIRECTORY", "TELEPHONE")
 }
+
+// mirrors reports whether the directory is copied into the named address book.
+func (n *Node) mirrors(book string) bool {
+	d := n.config().Directory
+	return d != nil && fax.Fold(d.Book) == fax.Fold(naming.Composed(book))
+}

@@ -99,6 +99,7 @@ type Config struct {
 	Numbers     access.Numbers                                        // nil: numbers are used as typed
 	NumbersOf   func(origin fax.Node) access.Numbers                  // Numbers for users who logged in at another node; nil: the same
 	Roaming     books.Roaming                                         // nil: no profiles or address books
+	Mirrored    func(book string) bool                                // see books.All
 	Waits       func([]fax.Job)                                       // fills in fax.Job.Waits
 	Abandon     sending.Abandon                                       // nil: a job always waits for the node of its call
 	LeaderAhead func() time.Duration                                  // see sending.Config
@@ -194,7 +195,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.pages = pages.New(pages.Config{Node: cfg.Node, Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Drawer: cfg.Drawer, Log: cfg.Log})
 	d.news = news.New(cfg.Ledger)
 	d.books = books.New(d.office, d.news)
-	d.books.Texts = cfg.Texts
+	d.books.Texts, d.books.Mirrored = cfg.Texts, cfg.Mirrored
 	if cfg.Roaming != nil {
 		d.books.Fill(cfg.Roaming)
 	}

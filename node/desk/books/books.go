@@ -49,6 +49,8 @@ type All struct {
 	office *access.Office
 	news   *news.News
 	Texts  *search.TextIndex // searched by Query; may be nil
+	// Mirrored reports whether a shared book is a copy of the directory; it may be nil.
+	Mirrored func(book string) bool
 	Roaming
 	records *addressbook.Books // nil until Fill is called
 }
@@ -196,6 +198,9 @@ func (l Library) Find(ctx context.Context, query, book string, allBooks bool, mi
 // EditBook changes entries of a book.
 func (l Library) EditBook(_ context.Context, book string, changes []fax.EntryChange) error {
 	return l.editBook(book, fmt.Sprintf("%d entries", len(changes)), func(b record.Book) ([]roaming.Key, error) {
+		if b.Kind == roaming.Shared && l.all.Mirrored != nil && l.all.Mirrored(book) {
+			return nil, fax.Errorf(fax.Conflict, "the address book %q is a copy of the directory, which would undo this change; make it there", book)
+		}
 		var keys []roaming.Key
 		for i := range changes {
 			if err := changes[i].Check(); err != nil {

@@ -232,7 +232,12 @@ func (f *File) addSheet(rows []table.Row) bool {
 			f.Warnings = append(f.Warnings, fmt.Sprintf("%s: %.60q looks like a totals row and is left out; if it is an account, give it rights in a Rights column", placeOf(r), label))
 			continue
 		}
-		if fax.Names([]string{"false", "no", "0"}, cells[enabled]) {
+		isEnabled, err := table.YesNo("Enabled", cells[enabled], true)
+		if err != nil {
+			f.problems = append(f.problems, fmt.Sprintf("%s: %v", placeOf(r), err))
+			continue
+		}
+		if !isEnabled {
 			f.Warnings = append(f.Warnings, fmt.Sprintf("%s: %.60q is disabled and is left out", placeOf(r), cells[account]))
 			continue
 		}

@@ -40,6 +40,7 @@ type File struct {
 func (f *File) WithFax() (with, without int) {
 	for _, in := range f.Items {
 		switch {
+		case in.OptedOut:
 		case slices.ContainsFunc(in.Entry.Numbers, IsFax):
 			with++
 		case len(in.Entry.Numbers) == 0:
@@ -58,6 +59,8 @@ type Item struct {
 	// FaxRoom is how many fax numbers of each kind the row or card could hold. If it has fewer, they
 	// are all that the contact has.
 	FaxRoom FaxRoom
+	// OptedOut is set if the contact accepts no faxes. It is not added, and an existing entry loses its fax numbers.
+	OptedOut bool
 }
 
 // Group is an imported distribution list. Members holds the UIDs of its entries.
@@ -199,6 +202,12 @@ func (m *planner) fault(line int, format string, args ...any) {
 // item plans the change for one imported entry. index is the position of the existing entry to
 // update; the constant unmatched means a new entry.
 func (m *planner) item(imported *Item, index int) {
+	if imported.OptedOut {
+		if index != unmatched {
+			m.item(&Item{Line: imported.Line, FaxRoom: CardRoom()}, index)
+		}
+		return
+	}
 	now := imported.Entry
 	if index == unmatched {
 		id, err := idFor(now, m.ids)

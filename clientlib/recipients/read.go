@@ -69,9 +69,14 @@ func fromTable(t table.List, file *intake.File) *List {
 	}
 	for _, in := range t.Rows {
 		r := Row{Line: in.Line, Name: in.Name, Company: in.Company, Number: in.Fax}
-		if in.Hidden {
+		switch {
+		case in.Hidden:
 			r.LeftOut = "the row is hidden or filtered out"
-		} else {
+		case in.OptedOut:
+			r.LeftOut = "the recipient accepts no faxes"
+		case in.Unclear != nil:
+			r.Problem = in.Unclear.Error()
+		default:
 			r.setNumber(in.Fax, in.Countries)
 			r.cell = true
 			r.showRemark(file, intake.Remark(in.Fax))

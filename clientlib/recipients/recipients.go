@@ -20,7 +20,7 @@ type List struct {
 	Sheets  []string `json:"sheets,omitempty"`          // the sheets to choose from
 	Used    []string `json:"fax_columns,omitempty"`     // the columns with the numbers, best first
 	Columns []string `json:"columns,omitempty"`         // the columns to choose from
-	Ignored []string `json:"ignored_columns,omitempty"` // one of them may say who must not get a fax
+	Ignored []string `json:"ignored_columns,omitempty"` // the columns whose meaning is unknown
 	// Choose names the Options field that must be set before the list has rows: ChooseSheet,
 	// ChooseColumn or "".
 	Choose   string         `json:"choose,omitempty"`

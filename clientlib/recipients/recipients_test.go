@@ -50,6 +50,8 @@ func TestReadText(t *testing.T) {
 		{"069 700001 2\nAnna@069700002 14\n069 700003\t2\n069 700004-2\n+33 1 23 45 67 89", "", "!1; !2; !3; =069 700004-2; =+33 1 23 45 67 89"},
 		{"Fax\n069 700001\n", "", "=069 700001"},
 
+		{"Name,Fax,Do Not Fax\nAnna,069 700001,yes\nBert,069 700002,\nCarl,069 700003,ask\n", "", "-2; Bert=069 700002; !4"},
+
 		// Tables without a header.
 		{"069 700001,Anna\n069 700002,Fax Center\n", "", "Anna=069 700001; Fax Center=069 700002"},
 		{"Berg, Anna;069 700001\nLee, Kim;069 700002\n", "", "Berg, Anna=069 700001; Lee, Kim=069 700002"},

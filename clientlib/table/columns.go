@@ -99,6 +99,10 @@ func columnOf(name string) column {
 		c.field = field
 		return c
 	}
+	c.field = h.consentField()
+	if c.field != "" {
+		return c
+	}
 	c.kind, c.label = h.number()
 	switch {
 	case c.kind != "" && h.has(countryWords), slices.Contains(countryWords, h.whole):

@@ -30,6 +30,8 @@ type ListRow struct {
 	Fax           string   // as written, with the dialling codes from other columns; "" if the row has none, or a date
 	Countries     []string // as written
 	Hidden        bool
+	OptedOut      bool  // a column says that the recipient accepts no faxes
+	Unclear       error // such a column has an unknown value
 }
 
 // ErrNoTable reports text that has neither a header row nor a column of numbers beside others.
@@ -135,6 +137,7 @@ func (l List) read(f *intake.File, rows []record, hidden map[int]bool, chosen st
 			l.Ignored = append(l.Ignored, labels[i])
 		}
 	}
+	markOptOuts(f, max(l.Header, 1), columns, rows)
 	order := readingOrder(columns)
 	for _, row := range rows {
 		l.Rows = append(l.Rows, listRow(columns, order, used, hidden, row))
@@ -152,7 +155,7 @@ func listRow(columns []column, order, used []int, hidden map[int]bool, row recor
 		}
 	}
 	e := entry(&intake.File{}, row.line, columns, order, shown) // faults of other fields do not affect a fax
-	r := ListRow{Line: row.line, Name: e.Name, Company: e.Company, Hidden: row.hidden}
+	r := ListRow{Line: row.line, Name: e.Name, Company: e.Company, Hidden: row.hidden, OptedOut: row.optedOut, Unclear: row.unclear}
 	for _, i := range used {
 		if value := strings.TrimSpace(Unescape(texts[i])); date.MatchString(value) {
 			break

@@ -17,6 +17,9 @@ type record struct {
 
 	hidden bool  // by hand or by a filter, in a workbook
 	struck []int // the columns whose cells are struck out
+
+	optedOut bool  // the recipient accepts no faxes
+	unclear  error // why that is not known
 }
 
 type cell struct {

@@ -115,6 +115,7 @@ func addEntries(f *intake.File, sheet string, overrides map[string]string, rows 
 	if sheet == "" {
 		rows = withoutShifted(f, columns, rows)
 	}
+	markOptOuts(f, max(header.line, 1), columns, rows)
 	from, order, used := len(f.Items), readingOrder(columns), make([]bool, len(columns))
 	room := faxRoom(columns)
 	for _, row := range rows {
@@ -126,8 +127,18 @@ func addEntries(f *intake.File, sheet string, overrides map[string]string, rows 
 			}
 			used[c.column] = true
 		}
+		if row.unclear != nil && !row.optedOut {
+			f.Omit(row.line, "the line is left out: %v", row.unclear)
+			continue
+		}
 		texts := row.values(columns)
-		f.Items = append(f.Items, intake.Item{Line: row.line, Entry: entry(f, row.line, columns, order, texts), Countries: countriesOf(columns, texts), FaxRoom: room})
+		f.Items = append(f.Items, intake.Item{
+			Line:      row.line,
+			Entry:     entry(f, row.line, columns, order, texts),
+			Countries: countriesOf(columns, texts),
+			FaxRoom:   room,
+			OptedOut:  row.optedOut,
+		})
 	}
 	for i, c := range columns {
 		if used[i] {
@@ -279,7 +290,10 @@ func entry(f *intake.File, line int, columns []column, order []int, row []string
 				}
 			}
 		case "favourite":
-			e.Favourite = value == "1" || strings.EqualFold(value, "yes") || strings.EqualFold(value, "true")
+			var err error
+			if e.Favourite, err = YesNo(c.name, value, false); err != nil {
+				f.Fault(line, "%v", err)
+			}
 		case "mail", "mails":
 			for _, address := range strings.Split(value, " ::: ") {
 				if !strings.Contains(address, "@") { // such as an Exchange address, or a misidentified column

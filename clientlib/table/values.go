@@ -111,6 +111,8 @@ func checkValues(f *intake.File, line int, columns []column, rows []record) {
 			if named || !p.mostly(p.written) && len(columns) > 1 {
 				columns[i] = text
 			}
+		case normalize(c.name) == "nofax" && p.short == 0: // with numbers, No stands for "number"
+			columns[i] = column{name: c.name, field: optOut}
 		case !holdsFaxNumbers(c, p, full):
 			columns[i], columns[i].reported = text, true
 			f.AddFault(intake.Faultf(line, "the column %.60q is kept as text: its values are not fax numbers", c.name).

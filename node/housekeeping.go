@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/bookareas"
 	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/escalation"
 	"github.com/faxmesh/faxmesh/node/internal/prefetch"
@@ -100,6 +101,7 @@ func (n *Node) openRoaming() {
 	n.stopOnClose(func() { n.cluster.Roaming().Tell(nil) })
 	n.repeat(
 		chore.Chore{Name: "index-address-books", First: chore.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
+		bookareas.Config{Cluster: n.cluster, Conditions: n.chores.Conditions, Complete: n.desk.CompleteNumbers}.Chore(),
 		chore.Chore{
 			Name:  "erase-deleted-accounts",
 			When:  n.cluster.Leads,

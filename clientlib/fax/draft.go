@@ -9,7 +9,8 @@ const (
 )
 
 // Draft is a fax that has not been submitted yet. Only its account can see it, at every node. Its
-// recipients and fields are validated at submission; before that, a number only gains its area code.
+// recipients and fields are validated at submission; before that, a number only gains its area
+// code or follows its contact.
 type Draft struct {
 	ID        string          `msgpack:"id"`           // identifies the draft among those of its account
 	Documents []DraftDocument `msgpack:"d,omitempty"`  // in page order
@@ -27,6 +28,17 @@ type Draft struct {
 	Signature string    `msgpack:"sg,omitempty"` // hash of the image of a colleague's signature among the marks
 
 	Preparers []Preparer `msgpack:"pr,omitempty"` // the accounts that have handed the draft on
+	Contacts  []Contact  `msgpack:"ct,omitempty"` // the address book entries that the recipients follow
+}
+
+// Contact links a recipient to an address book entry.
+type Contact struct {
+	Name    string `msgpack:"a"`
+	Number  string `msgpack:"n"`           // as written in the recipient
+	Shared  bool   `msgpack:"s,omitempty"` // Book is the ID of a shared book, and otherwise an Account.Roams
+	Book    string `msgpack:"b"`
+	Entry   string `msgpack:"e"`
+	Changed Millis `msgpack:"t"` // the version of the entry that had Number
 }
 
 // Field returns the value of a form field, or "". If the field is repeated, the last value counts.

@@ -1,6 +1,7 @@
 package fax
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/phone"
@@ -97,4 +98,23 @@ type Doubt struct {
 	Never bool `msgpack:"v,omitempty" json:"never,omitempty"` // the number is not dialled, even if confirmed
 	// WhyCode is Why as a code with values. Older nodes omit it.
 	WhyCode *Message `msgpack:"m,omitempty" json:"why_code,omitempty"`
+	// Choices, if set, are the numbers that Number may stand for. The fax goes to the one in Order.Confirm.
+	Choices []string `msgpack:"c,omitempty" json:"choices,omitempty"`
+}
+
+// HeldForArea is the reason of a job whose number could be in several areas.
+var HeldForArea = DeclareMessage("held-for-area",
+	"The address book has no area code for this number. Change the number, or resume the fax to send it to %s.")
+
+// NeedsArea reports whether j is held until its sender chooses the area of its number.
+func (j *Job) NeedsArea() bool { return j.State == Held && j.ReasonCode.Is(HeldForArea) }
+
+// Chosen returns the element of d.Choices that is among confirmed, or "".
+func (d *Doubt) Chosen(confirmed []string) string {
+	for _, number := range d.Choices {
+		if slices.ContainsFunc(confirmed, func(c string) bool { return Digits(c) == Digits(number) }) {
+			return number
+		}
+	}
+	return ""
 }

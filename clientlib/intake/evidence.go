@@ -25,8 +25,11 @@ func sameTelephone(a, b string) bool {
 	if international(b) {
 		return long == short
 	}
-	const maxCountryCode = 4 // with a significant zero
-	return international(a) && len(short) >= minSubscriber && len(long)-len(short) <= maxCountryCode && strings.HasSuffix(long, short)
+	maxPrefix := 4 // a country code with a significant zero
+	if !strings.HasPrefix(b, "0") {
+		maxPrefix = 8 // and the area code that a local number gets when it is stored
+	}
+	return international(a) && len(short) >= minSubscriber && len(long)-len(short) <= maxPrefix && strings.HasSuffix(long, short)
 }
 
 func international(number string) bool {

@@ -228,6 +228,8 @@ type (
 		Chosen bool `msgpack:"ch,omitempty"`
 		// Saw, if set, is the fax that the job resends, copies or answers; see fax.Order.Version.
 		Saw *FaxVersion `msgpack:"sw,omitempty"`
+		// NoArea holds the job if it lists Job.Number; see fax.HeldForArea. The jobs of an order share the list.
+		NoArea []string `msgpack:"na,omitempty"`
 	}
 	// Assign leases the next attempt of a job to a node and line. It fails with Conflict
 	// unless the job is queued and Attempt is Tries+1.

@@ -268,10 +268,14 @@ func neededFor(c Command) int {
 		need(Revision8, c.Comment.Withdrawn)
 	case PutComment:
 		need(Revision8, c.Comment.Withdrawn)
+	case ClaimReply:
+		need(Revision10, len(c.Draft.Contacts) > 0)
 	case HandDraft:
+		need(Revision10, len(c.Draft.Contacts) > 0)
 		need(Revision8, c.Shared || orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0)
 	case PutDraft:
+		need(Revision10, len(c.Draft.Contacts) > 0)
 		need(Revision8, orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0 || c.Replaces != 0)
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
@@ -321,6 +325,7 @@ func neededFor(c Command) int {
 		need(Revision6, j.ReasonCode != nil)
 		need(Revision6, c.Chosen)
 		need(Revision8, c.Saw != nil)
+		need(Revision10, len(c.NoArea) > 0)
 		need(Revision5, j.Imported != "")
 		need(revision2Canonical, j.To != "") // an older node would drop To and dial the number as typed
 		need(revision2Limits, j.Effort.Deadline() != 0)

@@ -127,6 +127,7 @@ func (c Submit) apply(d *delta) (*fax.Job, error) {
 	j.Unseen, j.Tally, j.ReceivedAs = false, nil, ""
 	j.Rejected, j.Reading, j.ReasonCode = nil, nil, nil
 	j.ResendOf, j.Resent, j.FirstSubmitted = "", nil, 0
+	j.holdForArea(c.NoArea)
 	if d.merging() {
 		j.HoldNext = d.basis.departure
 		j.holdIfOwnerRemoved()
@@ -357,6 +358,9 @@ func (c Direct) apply(d *delta) (*fax.Job, error) {
 		j.State = c.State
 		if c.State == fax.Queued {
 			d.acceptStation(&j, c)
+			if old.NeedsArea() {
+				j.Reason = ""
+			}
 			tell = fax.EventQueued
 		}
 	}

@@ -207,6 +207,9 @@ func (c ChangeJob) apply(d *delta) (*fax.Job, error) {
 		}
 		j.Number, j.Site = c.Number.Number, c.Number.Site
 		j.setTo(c.Number.To)
+		if old.NeedsArea() {
+			j.State, j.Reason = fax.Queued, ""
+		}
 		if other {
 			j.Notes = append(slices.DeleteFunc(slices.Clone(old.Notes), func(note string) bool {
 				return strings.HasPrefix(note, old.Number+" ") // such notes start with the number as typed

@@ -301,6 +301,7 @@ func (c Submit) attachPages(d *delta, old *jobRecord) *jobRecord {
 	if c.Job.Alone == d.island {
 		j.Alone = d.island
 	}
+	j.holdForArea(c.NoArea)
 	d.storeJob(old, &j)
 	d.refDocuments(documentsOf(old.Job), -1)
 	d.refDocuments(documentsOf(j.Job), 1)
@@ -331,6 +332,14 @@ func (j *jobRecord) setTo(number string) {
 	j.To, j.Secret = phone.Mask(number), ""
 	if phone.HasSecret(number) {
 		j.Secret = number
+	}
+}
+
+// holdForArea holds a queued job whose number, as typed, is among numbers.
+func (j *jobRecord) holdForArea(numbers []string) {
+	if j.State == fax.Queued && slices.Contains(numbers, j.Number) {
+		j.State, j.ReasonCode = fax.Held, fax.HeldForArea.With(j.Called())
+		j.Reason = j.ReasonCode.String()
 	}
 }
 

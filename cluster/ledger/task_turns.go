@@ -238,7 +238,7 @@ func (j *jobRecord) turn() fax.Turn {
 	case j.Tray != fax.TrayOpen || j.Resolved():
 	case j.State == fax.Queued:
 		return fax.Turn{At: max(j.Submitted, j.NotBefore) + lateAfter, Reason: fax.TurnLate}
-	case j.State == fax.Undone, j.State == fax.Held && j.Stranger != nil: // any other hold is deliberate
+	case j.State == fax.Undone, j.State == fax.Held && j.Stranger != nil, j.NeedsArea(): // any other hold is deliberate
 		return fax.Turn{At: max(j.Updated, j.Submitted), Reason: fax.TurnFailed}
 	}
 	return fax.Turn{}

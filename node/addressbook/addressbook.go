@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
 )
@@ -182,15 +183,31 @@ func (s *Books) Group(b record.Book, id string) (fax.BookGroup, error) {
 	g := record.Group(r)
 	members, err := s.members(b, id)
 	for _, m := range members {
-		_, live, getErr := s.store.Get(b.Entry(m.Entry))
+		entry, live, getErr := s.store.Get(b.Entry(m.Entry))
 		if getErr != nil {
 			return g, getErr
+		}
+		if m.Number != "" {
+			m.Number = memberNumber(record.Entry(entry), m.Number)
 		}
 		if live && len(g.Members) < fax.MaxListed {
 			g.Members = append(g.Members, m)
 		}
 	}
 	return g, err
+}
+
+// memberNumber returns the number that a group has chosen from e, with the area code if e has gained one.
+func memberNumber(e fax.Entry, chosen string) string {
+	if _, err := (fax.Member{Number: chosen}).FaxTo(&e); err == nil {
+		return chosen
+	}
+	for _, n := range e.Numbers {
+		if intake.IsFax(n) && strings.HasSuffix(fax.Digits(n.Number), fax.Digits(chosen)) {
+			return n.Number
+		}
+	}
+	return chosen
 }
 
 func (s *Books) members(b record.Book, group string) (members []fax.Member, err error) {

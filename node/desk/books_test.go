@@ -37,13 +37,18 @@ func (r localRoaming) EraseBook(id string) error {
 func withBooks(t *testing.T) (*Desk, *testCluster, localRoaming) {
 	t.Helper()
 	d, w := setUp(t)
+	return d, w, fillBooks(t, d)
+}
+
+func fillBooks(t *testing.T, d *Desk) localRoaming {
+	t.Helper()
 	store, err := roaming.Open(filepath.Join(t.TempDir(), "roaming.db"), "north")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { store.Close() })
 	d.books.Fill(localRoaming{store})
-	return d, w, localRoaming{store}
+	return localRoaming{store}
 }
 
 func added(id, name string) []fax.EntryChange {

@@ -47,6 +47,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
+	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
 // SessionGrace is how long a session without a connection is still notified by callback.
@@ -306,6 +307,11 @@ func (d *Desk) SweepOrphans(ctx context.Context) error { return d.books.Sweep(ct
 // IndexBooks builds the search indexes of the shared address books, so that no user's search
 // has to wait for that.
 func (d *Desk) IndexBooks(ctx context.Context) error { return d.books.Index(ctx) }
+
+// CompleteNumbers adds area codes in all address books; see books.All.CompleteNumbers.
+func (d *Desk) CompleteNumbers(ctx context.Context, areas numbering.Areas) ([]string, error) {
+	return d.books.CompleteNumbers(ctx, areas)
+}
 
 var errSessionInvalid = fax.Errorf(fax.BadLogin, "the session is no longer valid; log in again")
 

@@ -17,8 +17,8 @@ type questions []question
 
 type question struct {
 	fax.Doubt
-	Answered bool
-	Differs  bool // the retyped number does not match
+	Answer  string // the confirmed or chosen number
+	Differs bool   // the retyped number does not match
 }
 
 func (questions) Error() string { return "please check the number" }
@@ -32,15 +32,21 @@ func (r *request) confirmNumbers(approved []string, numbers ...string) (confirme
 		return nil, err
 	}
 	var all questions
+	for _, d := range doubts {
+		numbers = slices.Concat(numbers, d.Choices)
+	}
 	differs := len(doubts) > 0 && slices.ContainsFunc(approved, func(a string) bool { return a != "" && !containsNumber(numbers, a) })
 	for _, d := range doubts {
 		if d.Never {
 			return nil, fax.Errorf(fax.NotAllowed, "%s", d.Why)
 		}
-		q := question{Doubt: d, Answered: containsNumber(approved, d.Number)}
-		q.Differs = differs
-		if all = append(all, q); q.Answered {
-			confirmed = append(confirmed, d.Number)
+		q := question{Doubt: d, Answer: d.Chosen(approved), Differs: differs}
+		if d.Choices == nil && containsNumber(approved, d.Number) {
+			q.Answer = d.Number
+		}
+		all = append(all, q)
+		if q.Answer != "" {
+			confirmed = append(confirmed, q.Answer)
 		}
 	}
 	if len(confirmed) < len(all) {

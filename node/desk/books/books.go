@@ -195,8 +195,9 @@ func (l Library) Find(ctx context.Context, query, book string, allBooks bool, mi
 	return l.all.records.Find(ctx, books, query, minMatch, limit)
 }
 
-// EditBook changes entries of a book.
+// EditBook changes entries of a book. A new fax number that is local gets the caller's area code.
 func (l Library) EditBook(_ context.Context, book string, changes []fax.EntryChange) error {
+	changes = l.withAreas(changes)
 	return l.editBook(book, fmt.Sprintf("%d entries", len(changes)), func(b record.Book) ([]roaming.Key, error) {
 		if b.Kind == roaming.Shared && l.all.Mirrored != nil && l.all.Mirrored(book) {
 			return nil, fax.Errorf(fax.Conflict, "the address book %q is a copy of the directory, which would undo this change; make it there", book)

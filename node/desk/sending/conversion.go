@@ -52,7 +52,13 @@ func (s Sending) reconvert(ctx context.Context, a fax.Account, j fax.Job) (fax.J
 	if j.Unmade() {
 		return fax.Job{}, fax.Errorf(fax.Unsupported, "%s", j.Reason)
 	}
-	made, err := s.proposeJob(ctx, ledger.Submit{By: a.By(), Job: j})
+	c := ledger.Submit{By: a.By(), Job: j}
+	if choice, err := s.areaChoice(ctx, a, j.Number, nil); err != nil {
+		return fax.Job{}, err
+	} else if choice != nil {
+		c.NoArea = []string{j.Number}
+	}
+	made, err := s.proposeJob(ctx, c)
 	if err != nil {
 		return fax.Job{}, err
 	}

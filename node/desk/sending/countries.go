@@ -20,5 +20,5 @@ func (s Sending) NumberInCountry(_ context.Context, typed, country string) (numb
 	if _, ok := errors.AsType[numbering.SetupError](err); ok && !phone.LayoutOf(number).Spreadsheet {
 		return number, "", nil
 	}
-	return orRefusal(number, err)
+	return orRefusal(numbering.WithArea(s.Numbers, number), err)
 }

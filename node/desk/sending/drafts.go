@@ -99,9 +99,8 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	} else if d.Handover != nil {
 		return errNoDraft()
 	}
-	d = checkedSignature(d, old)
-	if area := s.areaAmongSeveral(); area != "" && d.Signature == "" { // a signature covers the numbers as written
-		d.To = s.withArea(area, d.To) // the draft may be sent from another site
+	if d, err = s.linkContacts(ctx, a, checkedSignature(d, old), old); err != nil {
+		return err
 	}
 	d.Updated, d.Handover, d.Original = max(access.Now(), old.Updated+1), old.Handover, ""
 	if id := d.Field("original"); id != "" {

@@ -145,7 +145,7 @@ func (s Sending) checkAsSigned(ctx context.Context, r *request) error {
 	if signerOf(r.Marks) == "" {
 		return nil
 	}
-	to := addresses(r.recipients())
+	to := addresses(r.written)
 	if r.replyTo != "" {
 		to = []string{extension.ReplyPrefix + r.replyTo}
 	}

@@ -109,8 +109,7 @@ func (s Sending) standIn(colleague, giver fax.Account) fax.Account {
 	return deputy
 }
 
-// linkReply records the received fax that r answers, and the preparers of the draft that r sends. After
-// a submission with an unknown outcome, the web client appends a hyphen and a number to the draft's ID.
+// linkReply records the received fax that r answers, and the preparers of the draft that r sends.
 func (s Sending) linkReply(r *request) error {
 	id := cmp.Or(r.Original, r.InReplyTo)
 	if id == "" {
@@ -119,11 +118,19 @@ func (s Sending) linkReply(r *request) error {
 	if f, _, _ := sight.Of(s.Office, r.account).Lookup(id); f != nil {
 		r.record.Listed, r.record.InReplyTo = true, f.ID
 	}
+	d, err := s.draftOf(r)
+	r.record.Preparers = d.Preparers
+	return err
+}
+
+// draftOf returns the draft that r sends, or a zero Draft. After a submission with an unknown outcome, the
+// web client appends a hyphen and a number to the draft's ID.
+func (s Sending) draftOf(r *request) (fax.Draft, error) {
 	drafts, err := s.Ledger.Drafts(r.account)
 	if i := slices.IndexFunc(drafts, func(d fax.Draft) bool { return strings.HasPrefix(r.ID+"-", d.ID+"-") }); i >= 0 {
-		r.record.Preparers = drafts[i].Preparers
+		return drafts[i], nil
 	}
-	return err
+	return fax.Draft{}, err
 }
 
 func canSend(a fax.Account) bool { return !a.Disabled() && a.Rights.Has(fax.MaySend) }
@@ -153,7 +160,11 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sight.Of(s.Office, a).Drafts(access.Now())
+	all, err := sight.Of(s.Office, a).Drafts(access.Now())
+	for i := 0; i < len(all) && err == nil; i++ {
+		all[i], err = s.followContacts(all[i])
+	}
+	return all, err
 }
 
 // maxColleagues limits the suggestions for HandDraft.

@@ -24,15 +24,23 @@ func (s Sending) Doubts(ctx context.Context, typed []string) ([]fax.Doubt, error
 	if len(typed) > fax.MaxOrder {
 		return nil, fax.Errorf(fax.Invalid, "too many numbers: %d; at most %d are allowed", len(typed), fax.MaxOrder)
 	}
+	choices, err := s.choices(ctx, a, typed)
+	if err != nil {
+		return nil, err
+	}
 	var to []fax.Job
-	for _, t := range typed {
+	var all []fax.Doubt
+	for i, t := range typed {
 		j := fax.Job{}
-		if s.Number(&j, t) == nil {
+		if choices[i] != nil {
+			all = append(all, *choices[i])
+		} else if s.Number(&j, t) == nil {
 			j.Number = t // the client confirms this form; messages use the masked form
 			to = append(to, j)
 		}
 	}
-	return s.numberWarnings(ctx, a, to)
+	warnings, err := s.numberWarnings(ctx, a, to)
+	return append(all, warnings...), err
 }
 
 // checkRecipients returns an error if a recipient's number is forbidden, or needs confirmation
@@ -78,7 +86,6 @@ var (
 	nearKnown     = fax.DeclareMessage("number-near-known", "%s has never been faxed, and differs by one digit from %s, a known number.")
 	invalidNumber = fax.DeclareMessage("number-invalid", "%s is not a valid number in its country's numbering plan.")
 	newNumber     = fax.DeclareMessage("number-new", "No fax has been sent to %s before.")
-	localEntry    = fax.DeclareMessage("number-local-entry", "The address book entry %s has no area code. From this site, the fax goes to %s.")
 )
 
 // unlisted holds the warning for each setting that forbids unlisted numbers.
@@ -93,8 +100,7 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		return nil, err
 	}
 	fresh, near := agreed.NewNumbers.In(stored), agreed.NearNumbers.In(stored)
-	area := s.areaAmongSeveral()
-	if fresh == agreed.Free && near == agreed.Off && area == "" {
+	if fresh == agreed.Free && near == agreed.Off {
 		return nil, nil
 	}
 	known, err := s.knownNumbers(a)
@@ -108,14 +114,6 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		job := to[i]
 		job.To = phone.Mask(job.To) // as stored in the ledger
 		j, shown := &job, phone.Redact(job.Number)
-		called, _, _ := strings.Cut(j.Called(), ",") // not the typed form, which a draft may have completed
-		if local, ok := strings.CutPrefix(called, area); ok && area != "" {
-			if names, err := s.cfg.Books.Listed(ctx, known.books, nil, []string{local}); err != nil {
-				return nil, err
-			} else if len(names) > 0 {
-				all = append(all, fax.Doubt{Number: j.Number, WhyCode: localEntry.With(naming.Clip(names[local], fax.MaxJobNote/3), called)})
-			}
-		}
 		listed, err := known.listed(ctx, []string{j.Called()})
 		if err != nil {
 			return nil, err
@@ -160,11 +158,18 @@ type knownNumbers struct {
 	sending Sending
 	books   []addressbook.Named
 	home    []string        // see Numbers.Home
+	omitted []string        // the prefixes that an address book entry may lack
 	own     map[string]bool // numbers of the cluster's lines
 }
 
 func (s Sending) knownNumbers(a fax.Account) (k knownNumbers, err error) {
 	k = knownNumbers{sending: s, home: s.Numbers.Home(), own: map[string]bool{}}
+	k.omitted = s.Numbers.Home()
+	for _, p := range s.areas() {
+		if home := p.Home(); len(home) > 1 {
+			k.omitted = append(k.omitted, home[1])
+		}
+	}
 	if s.LineNumbers != nil {
 		for _, number := range s.LineNumbers() {
 			k.own[number] = true
@@ -185,7 +190,7 @@ func (s Sending) knownNumbers(a fax.Account) (k knownNumbers, err error) {
 
 // listed returns the numbers that are in an address book, mapped to the entry's name.
 func (k knownNumbers) listed(ctx context.Context, numbers []string) (map[string]string, error) {
-	return k.sending.cfg.Books.Listed(ctx, k.books, k.home, numbers)
+	return k.sending.cfg.Books.Listed(ctx, k.books, k.omitted, numbers)
 }
 
 // likelyIntended returns a warning if j's number looks like a typo of a known number, or nil.
@@ -229,12 +234,17 @@ func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (*fax.Mess
 }
 
 // InternationalNumber converts a typed number to international form, like
-// fax.Job.InternationalNumber. It fails if the number is invalid or blocked.
-func (s Sending) InternationalNumber(_ context.Context, typed string) (string, error) {
-	if _, err := s.Who(fax.MaySend); err != nil {
+// fax.Job.InternationalNumber. It fails if the number is invalid or blocked, and returns "" if the
+// sender must choose its area.
+func (s Sending) InternationalNumber(ctx context.Context, typed string) (string, error) {
+	a, err := s.Who(fax.MaySend)
+	if err != nil {
+		return "", err
+	}
+	if choice, err := s.areaChoice(ctx, a, typed, nil); choice != nil || err != nil {
 		return "", err
 	}
 	var j fax.Job
-	err := s.Number(&j, typed)
+	err = s.Number(&j, typed)
 	return j.InternationalNumber(), err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -26,6 +27,10 @@ func (s Sending) SubmitOrder(ctx context.Context, o fax.Order, recipients []fax.
 }
 
 func (s Sending) createOrder(ctx context.Context, r *request, progress func(done, of int)) (fax.Job, error) {
+	open, err := s.applyChoices(ctx, r)
+	if err != nil {
+		return fax.Job{}, err
+	}
 	to, legs, notes, err := s.legs(r.to)
 	if err != nil {
 		return fax.Job{}, err
@@ -42,7 +47,7 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 	if r.missing != nil {
 		return fax.Job{}, r.missing
 	}
-	notes = append(notes, warnings...)
+	notes = slices.Concat(notes, open, warnings)
 	c := ledger.SubmitOrder{To: legs, Submit: r.command(fax.Job{
 		ID: r.ID, Owner: a.Name, Title: r.Title, State: fax.Queued, Submitted: r.at, Updated: r.at, Home: s.Node,
 		Labels: r.Labels, SenderID: r.SenderID, Callback: r.Callback, AnswerCode: newAnswerCode(r.ExpectAnswer),

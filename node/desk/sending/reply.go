@@ -48,8 +48,13 @@ func (s Sending) address(ctx context.Context, r *request, j *fax.Job) (warnings 
 		j.AddressTo(r.toAccount)
 		return s.maySend(ctx, r.account, r.Order, nil)
 	}
-	if err := s.Number(j, r.Number); err != nil {
+	open, err := s.applyChoices(ctx, r)
+	if err == nil {
+		err = s.Number(j, r.Number)
+	}
+	if err != nil {
 		return nil, err
 	}
-	return s.maySend(ctx, r.account, r.Order, []fax.Job{*j})
+	warnings, err = s.maySend(ctx, r.account, r.Order, []fax.Job{*j})
+	return append(open, warnings...), err
 }

@@ -26,6 +26,10 @@ type request struct {
 	replyTo   string          // the fax that such a reply answers
 	source    string          // the fax to resend; empty for a submission
 
+	written []fax.Recipient // the recipients before applyChoices, which sets these fields
+	noArea  []string        // see ledger.Submit.NoArea
+	holdAll bool            // noArea cannot be stored, so every job is held
+
 	refusal     error    // why the agent may send no new fax for the account
 	departments []string // the only ones for which the agent may send, or nil
 
@@ -149,6 +153,11 @@ func (r *request) command(j fax.Job) ledger.Submit {
 		Born:    r.account.Born,
 		By:      r.caller().By(),
 		Request: r.record,
+	}
+	if r.holdAll {
+		c.Job.State = fax.Held
+	} else {
+		c.NoArea = r.noArea
 	}
 	if r.Version != "" {
 		c.Saw = &ledger.FaxVersion{Fax: cmp.Or(r.Original, r.InReplyTo), Version: r.Version}

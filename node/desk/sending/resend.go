@@ -94,8 +94,10 @@ func (s Sending) addressResend(ctx context.Context, a fax.Account, o fax.Order, 
 		j.Callback = "" // its program would take the copy for the fax itself
 		return err
 	}
-	number := o.Number
+	number, err := s.chosenNumber(ctx, a, o.Number, o.Confirm)
 	switch {
+	case err != nil:
+		return err
 	case number == "" && old.Number == "":
 		return fax.Errorf(fax.Invalid, "fax %s is a received fax; specify the number to send it to", old.ID)
 	case number == "":
@@ -194,6 +196,9 @@ func (s Sending) ChangeJob(ctx context.Context, id string, c fax.JobChange) (fax
 	}
 	change := ledger.ChangeJob{Job: j.ID, NotBefore: c.NotBefore, Effort: c.Effort, By: a.By(), Node: s.Node, At: access.Now()}
 	if c.Number != "" {
+		if c.Number, err = s.chosenNumber(ctx, a, c.Number, c.Confirm); err != nil {
+			return fax.Job{}, err
+		}
 		next := fax.Job{Fax: j.Fax}
 		if err := s.Number(&next, c.Number); err != nil {
 			return fax.Job{}, err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -130,6 +131,11 @@ func (m *Mirror) Copy(ctx context.Context, d *Directory) error {
 	if err != nil {
 		return err
 	}
+	nodes, err := m.Cluster.Ledger().Nodes()
+	if err != nil {
+		return err
+	}
+	addAreas(file.Items, have, numbering.AreasOf(nodes))
 	plan := intake.Mirror(have, &file)
 	done, err := inBatches(ctx, plan.Entries, func(part []fax.EntryChange) error {
 		if err := books.Edit(book, part); err != nil {
@@ -166,6 +172,25 @@ func (d *Directory) convert(all []intake.NationalNumber) error {
 		}
 	}
 	return nil
+}
+
+// addAreas completes each local fax number whose area is certain, or is already stored in its entry.
+func addAreas(items []intake.Item, have []fax.Entry, areas numbering.Areas) {
+	stored := map[string][]fax.Reachable{}
+	for _, e := range have {
+		stored[e.UID] = e.Numbers
+	}
+	for _, in := range items {
+		for i, n := range in.Entry.Numbers {
+			readings, certain := areas.Readings(n.Number)
+			for _, full := range readings {
+				isStored := slices.ContainsFunc(stored[in.Entry.UID], func(r fax.Reachable) bool { return r.Number == full })
+				if intake.IsFax(n) && (certain || isStored) {
+					in.Entry.Numbers[i].Number = full
+				}
+			}
+		}
+	}
 }
 
 // inBatches passes changes to edit in batches until one fails. It returns the applied changes.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
+	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
 // Changes applied before a failure are returned, for the activity record.
@@ -41,6 +42,27 @@ func TestMirrorUsesCountries(t *testing.T) {
 	for i, want := range []string{"+43316700001", "+49305550102", "4711", "4711"} {
 		if all[i].Number != want || (all[i].Problem != "") != (i == 3) {
 			t.Errorf("got %+v, want %s", all[i], want)
+		}
+	}
+}
+
+func TestLocalNumbersOfTheDirectory(t *testing.T) {
+	entry := func(number string) fax.Entry {
+		return fax.Entry{UID: "weber", Numbers: []fax.Reachable{{Number: number, Kind: fax.FaxNumber}}}
+	}
+	areas := numbering.Areas{{Country: "DE", Area: "30"}, {Country: "DE", Area: "89"}}
+	for _, c := range []struct {
+		areas        int
+		stored, want string
+	}{
+		{1, "5550102", "+49305550102"},
+		{2, "+49305550102", "+49305550102"},
+		{2, "+49305550199", "5550102"},
+	} {
+		items := []intake.Item{{Entry: entry("5550102")}}
+		addAreas(items, []fax.Entry{entry(c.stored)}, areas[:c.areas])
+		if got := items[0].Entry.Numbers[0].Number; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }

@@ -28,7 +28,7 @@ if (form) {
     const asking = new DOMParser().parseFromString(page, "text/html");
     for (const part of ["#questions", "#consent"]) one(part).replaceWith(asking.querySelector(part));
     if (!one("#sheets :checked")) one("#sheets").replaceWith(asking.querySelector("#sheets"));
-    one(".questions .box input").focus();
+    one(".questions .box :is(input, select)").focus();
   };
   const send = async (again, answers = []) => {
     if (sending) return;

@@ -1,14 +1,19 @@
 package send
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
@@ -19,7 +24,8 @@ type confirmFlags struct {
 }
 
 func (s *confirmFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&s.confirm, "confirm", nil, "confirm a new fax number by entering it again, if the server requires that (repeatable)")
+	cmd.Flags().StringArrayVar(&s.confirm, "confirm", nil,
+		"confirm a new fax number by entering it again, or choose an entry's area by its complete number (repeatable)")
 	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask for confirmation of new fax numbers that may be mistyped")
 }
 
@@ -35,6 +41,14 @@ func (a *app) confirmNumbers(ctx context.Context, c *clientlib.Client, s confirm
 	}
 	confirmed := slices.Clone(s.confirm)
 	for _, d := range doubts {
+		if d.Choices != nil {
+			number, err := a.chooseNumber(d, confirmed)
+			if err != nil {
+				return nil, err
+			}
+			confirmed = append(confirmed, number)
+			continue
+		}
 		if slices.ContainsFunc(confirmed, func(n string) bool { return callsSame(n, d.Number) }) {
 			continue
 		}
@@ -44,6 +58,22 @@ func (a *app) confirmNumbers(ctx context.Context, c *clientlib.Client, s confirm
 		confirmed = append(confirmed, d.Number)
 	}
 	return confirmed, nil
+}
+
+// chooseNumber returns one of d.Choices: the confirmed one, or else the one that the user selects.
+func (a *app) chooseNumber(d fax.Doubt, confirmed []string) (string, error) {
+	if number := d.Chosen(confirmed); number != "" {
+		return number, nil
+	}
+	question := terminal.Clean(d.Why)
+	for i, number := range d.Choices {
+		question += fmt.Sprintf("\n  %d) %s", i+1, terminal.Clean(phone.Redact(number)))
+	}
+	answer, err := a.Line(question + "\nWhich number is meant? ")
+	if i, _ := strconv.Atoi(strings.TrimSpace(answer)); i >= 1 && i <= len(d.Choices) {
+		return d.Choices[i-1], err
+	}
+	return "", cmp.Or(err, errors.New("no number was chosen; nothing was sent"))
 }
 
 func (a *app) confirm(d fax.Doubt) error {

@@ -64,7 +64,7 @@ func (a *app) follow(ctx context.Context, c *clientlib.Client, jobs []fax.Job, a
 		if err != nil {
 			return fmt.Errorf("fax %s is accepted, so do not send it again; its result is not known: %w", id, err)
 		}
-		if !job.State.Ended() && job.Stranger == nil { // a fax held for an unexpected station needs the sender's decision
+		if !job.State.Ended() && job.Stranger == nil && !job.NeedsArea() { // those holds need the sender's decision
 			if job.Tally != nil {
 				live.show(fmt.Sprintf("order %s to %s: %s", job.ID, job.Number, job.Tally))
 			}

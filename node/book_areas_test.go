@@ -1,0 +1,68 @@
+package node
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/addressbook"
+	"github.com/faxmesh/faxmesh/node/addressbook/record"
+	"github.com/faxmesh/faxmesh/node/numbering"
+)
+
+// withEntryWithoutArea runs test in a cluster whose administrator has such an entry. North is in Berlin.
+func withEntryWithoutArea(t *testing.T, otherArea string, test func(*testing.T, *testCluster, fax.Entry)) {
+	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+		c.Cluster.Site, c.Place = name, numbering.Place{Country: "DE", Area: otherArea}
+		if name == "north" {
+			c.Place.Area = "30"
+		}
+	}}, func(t *testing.T, w *testCluster) {
+		c := w.nodes["north"].cluster
+		admin, _, err := c.Ledger().Account("admin")
+		e := fax.Entry{ID: "weber", Name: "Dr Weber", Numbers: []fax.Reachable{{Number: "5550102", Kind: fax.FaxNumber}}}
+		if err == nil {
+			err = addressbook.New(c.Roaming(), c.Roaming().Edit).Edit(record.Own(admin.Roams()), []fax.EntryChange{{Now: &e}})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		test(t, w, e)
+	})
+}
+
+func TestEntryIsCompletedInOneArea(t *testing.T) {
+	withEntryWithoutArea(t, "30", func(t *testing.T, w *testCluster, e fax.Entry) {
+		admin := w.login("south", "admin")
+		waitFor(t, "the entry has its area code", func() bool {
+			all := must(admin.EntriesOf(t.Context(), "", []string{e.ID}))(t)
+			return len(all) == 1 && len(all[0].Numbers) == 1 && all[0].Numbers[0].Number == "+49305550102"
+		})
+	})
+}
+
+func TestAlarmListsEntriesWithoutArea(t *testing.T) {
+	withEntryWithoutArea(t, "89", func(t *testing.T, w *testCluster, e fax.Entry) {
+		admin := w.login("north", "admin")
+		source := fax.AlarmSource{Kind: fax.AlarmSettings, Subject: "address-books"}
+		for name, n := range w.nodes {
+			if n.cluster.Leads() {
+				source.Node = name
+			}
+		}
+		if text := awaitAlarm(t, admin, source, true).Text; !strings.Contains(text, "5550102 (admin)") || strings.Contains(text, e.Name) {
+			t.Errorf("the alarm says %q", text)
+		}
+		held := must(admin.Submit(t.Context(), fax.Order{Number: "5550102"}, strings.NewReader("letter"), 6, nil))(t)
+		if !held.NeedsArea() {
+			t.Errorf("an unattended fax is %s", held.State)
+		}
+		if j := must(admin.Direct(t.Context(), held.ID, fax.Queued))(t); j.State != fax.Queued || j.Reason != "" {
+			t.Errorf("the resumed fax is %s: %s", j.State, j.Reason)
+		}
+		now := e
+		now.Numbers = []fax.Reachable{{Number: "030 5550102", Kind: fax.FaxNumber}}
+		must(admin.EditBook(t.Context(), "", fax.EntryChange{Was: &e, Now: &now}))(t)
+		awaitAlarm(t, admin, source, false)
+	})
+}

@@ -1,0 +1,84 @@
+package desk
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func wantDraftTo(t *testing.T, v *Visit, want string) fax.Draft {
+	t.Helper()
+	d, err := v.Draft(t.Context(), "draft")
+	if err != nil || d.To[0].Number != want {
+		t.Fatalf("the draft goes to %v, %v; want %s", d.To, err, want)
+	}
+	return d
+}
+
+func TestDraftFollowsItsContact(t *testing.T) {
+	d, _, _ := withBooks(t)
+	clerk, other, ctx := d.VisitOf(login(t, d, "clerk")), d.VisitOf(login(t, d, "other")), t.Context()
+	first, second, third := faxEntry("weber", "0401"), faxEntry("weber", "0402"), faxEntry("weber", "0403")
+	editEntry(t, clerk, nil, first)
+	open := fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401", Name: "weber"}, {Number: "0555", Name: "weber"}}}
+	if err := clerk.SaveDraft(ctx, open); err != nil {
+		t.Fatal(err)
+	}
+	editEntry(t, clerk, first, second)
+	if saved := wantDraftTo(t, clerk, "0402"); saved.To[1].Number != "0555" || saved.Note == "" {
+		t.Errorf("a namesake has followed, or the note is missing: %+v", saved)
+	}
+
+	wantChoices := func(v *Visit, number string, want ...string) {
+		t.Helper()
+		if all, err := v.Doubts(ctx, []string{number}); err != nil || len(all) != 1 || !slices.Equal(all[0].Choices, want) {
+			t.Errorf("%s causes the questions %+v, %v", number, all, err)
+		}
+	}
+	if err := clerk.SaveDraft(ctx, open); err != nil { // a window that was left open
+		t.Fatal(err)
+	}
+	wantChoices(clerk, "0401", "0402", "0401")
+
+	if err := clerk.HandDraft(ctx, "draft", "other", ""); err != nil {
+		t.Fatal(err)
+	}
+	editEntry(t, clerk, second, third)
+	if err := other.SaveDraft(ctx, wantDraftTo(t, other, "0403")); err != nil {
+		t.Fatal(err)
+	}
+
+	editEntry(t, clerk, third, nil)
+	wantChoices(other, "0403", "0403")
+	o := fax.Order{ID: "draft", Number: "0403", Upload: upload(t, d, other.Session(), "PAGE one")}
+	_, err := other.Submit(ctx, o)
+	wantKind(t, "a draft to a deleted contact", err, fax.Invalid)
+	o.Confirm, o.Upload = []string{"0403"}, upload(t, d, other.Session(), "PAGE one")
+	if j, err := other.Submit(ctx, o); err != nil || j.State != fax.Queued {
+		t.Errorf("the confirmed draft is %s, %v", j.State, err)
+	}
+}
+
+func TestChangedContactRemovesSignature(t *testing.T) {
+	f, ctx := newSignedForm(t), t.Context()
+	fillBooks(t, f.d)
+	editEntry(t, f.doctor, nil, faxEntry("weber", "0401"))
+	f.order.ID, f.order.Marks[1].By = "draft", ""
+	draft := draftOfOrder(f.order)
+	draft.To = []fax.Recipient{{Number: "0401", Name: "weber"}}
+	if err := cmp.Or(f.doctor.SaveDraft(ctx, draft), f.doctor.HandDraft(ctx, "draft", "clerk", "")); err != nil {
+		t.Fatal(err)
+	}
+	if wantDraftTo(t, f.clerk, "0401").Signature == "" {
+		t.Fatal("the draft is not signed")
+	}
+	editEntry(t, f.doctor, faxEntry("weber", "0401"), faxEntry("weber", "0402"))
+	if wantDraftTo(t, f.clerk, "0402").Signature != "" {
+		t.Error("the signature covers the new number")
+	}
+	f.order.Number, f.order.Marks[1].By = "0402", "admin"
+	_, err := f.clerk.SubmitTold(ctx, f.order, nil)
+	wantKind(t, "the signature for another number", err, fax.Invalid)
+}

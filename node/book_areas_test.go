@@ -3,6 +3,7 @@ package node
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/addressbook"
@@ -38,6 +39,26 @@ func TestEntryIsCompletedInOneArea(t *testing.T) {
 			all := must(admin.EntriesOf(t.Context(), "", []string{e.ID}))(t)
 			return len(all) == 1 && len(all[0].Numbers) == 1 && all[0].Numbers[0].Number == "+49305550102"
 		})
+	})
+}
+
+// The absent node may be correcting the same number.
+func TestEntryIsNotCompletedWhileANodeIsAbsent(t *testing.T) {
+	withEntryWithoutArea(t, "30", func(t *testing.T, w *testCluster, _ fax.Entry) {
+		w.stop("west")
+		time.Sleep(time.Minute)
+		c := w.nodes["north"].cluster
+		admin, _, err := c.Ledger().Account("admin")
+		books, book := addressbook.New(c.Roaming(), c.Roaming().Edit), record.Own(admin.Roams())
+		e := fax.Entry{ID: "braun", Name: "Dr Braun", Numbers: []fax.Reachable{{Number: "5550103", Kind: fax.FaxNumber}}}
+		w.succeeds(err, books.Edit(book, []fax.EntryChange{{Now: &e}}))
+		number := func() string { return must(books.Some(book, []string{e.ID}))(t)[0].Numbers[0].Number }
+		time.Sleep(2 * time.Minute)
+		if got := number(); got != "5550103" {
+			t.Errorf("the number became %s", got)
+		}
+		w.open("west")
+		waitFor(t, "the entry has its area code", func() bool { return number() == "+49305550103" })
 	})
 }
 

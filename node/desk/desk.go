@@ -309,8 +309,8 @@ func (d *Desk) SweepOrphans(ctx context.Context) error { return d.books.Sweep(ct
 func (d *Desk) IndexBooks(ctx context.Context) error { return d.books.Index(ctx) }
 
 // CompleteNumbers adds area codes in all address books; see books.All.CompleteNumbers.
-func (d *Desk) CompleteNumbers(ctx context.Context, areas numbering.Areas) ([]string, error) {
-	return d.books.CompleteNumbers(ctx, areas)
+func (d *Desk) CompleteNumbers(ctx context.Context, areas numbering.Areas, edit bool) ([]string, error) {
+	return d.books.CompleteNumbers(ctx, areas, edit)
 }
 
 var errSessionInvalid = fax.Errorf(fax.BadLogin, "the session is no longer valid; log in again")

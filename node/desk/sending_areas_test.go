@@ -134,13 +134,13 @@ func withOldEntry(t *testing.T) (*Desk, *testCluster, *Visit) {
 func TestOldEntriesAreCompleted(t *testing.T) {
 	d, _, clerk := withOldEntry(t)
 	for _, other := range []numbering.Place{{Country: "DE", Area: "351"}, {Country: "DE"}, {}} {
-		open, err := d.CompleteNumbers(t.Context(), numbering.Areas{leipzig.Place, other})
+		open, err := d.CompleteNumbers(t.Context(), numbering.Areas{leipzig.Place, other}, true)
 		if err != nil || !slices.Equal(open, []string{"666 3177 (Clerk)"}) {
 			t.Errorf("beside %v, the ambiguous entries are %q, %v", other, open, err)
 		}
 		wantNumber(t, clerk, "weber", "666 3177")
 	}
-	if open, err := d.CompleteNumbers(t.Context(), numbering.Areas{leipzig.Place}); err != nil || open != nil {
+	if open, err := d.CompleteNumbers(t.Context(), numbering.Areas{leipzig.Place}, true); err != nil || open != nil {
 		t.Errorf("in one area, the ambiguous entries are %q, %v", open, err)
 	}
 	wantNumber(t, clerk, "weber", "+493416663177")

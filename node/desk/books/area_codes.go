@@ -42,9 +42,9 @@ func mapFaxNumbers(e fax.Entry, convert func(string) string) *fax.Entry {
 	return &e
 }
 
-// CompleteNumbers adds the area code to the local fax numbers of all books, where areas leave no doubt.
-// It describes the other local numbers for administrators, who do not see the names in a personal book.
-func (s *All) CompleteNumbers(ctx context.Context, areas numbering.Areas) (ambiguous []string, err error) {
+// CompleteNumbers adds the area code to the local fax numbers of all books, if edit is set and areas leave no doubt.
+// It describes the numbers in doubt for administrators, who do not see the names in a personal book.
+func (s *All) CompleteNumbers(ctx context.Context, areas numbering.Areas, edit bool) (ambiguous []string, err error) {
 	books := map[record.Book]string{}
 	accounts, err := s.office.Ledger.Accounts()
 	if err != nil {
@@ -61,7 +61,7 @@ func (s *All) CompleteNumbers(ctx context.Context, areas numbering.Areas) (ambig
 		books[record.SharedBook(b.ID)] = b.Name
 	}
 	for b, name := range books {
-		more, err := s.completeBook(ctx, areas, b, name)
+		more, err := s.completeBook(ctx, areas, edit, b, name)
 		if err != nil {
 			return nil, err
 		}
@@ -71,8 +71,9 @@ func (s *All) CompleteNumbers(ctx context.Context, areas numbering.Areas) (ambig
 	return ambiguous, nil
 }
 
-func (s *All) completeBook(ctx context.Context, areas numbering.Areas, b record.Book, name string) (ambiguous []string, err error) {
+func (s *All) completeBook(ctx context.Context, areas numbering.Areas, edit bool, b record.Book, name string) ([]string, error) {
 	const batch = 100
+	var ambiguous []string
 	for after := ""; ctx.Err() == nil; {
 		entries, err := s.records.Entries(b, after, batch)
 		if err != nil || len(entries) == 0 {
@@ -92,7 +93,7 @@ func (s *All) completeBook(ctx context.Context, areas numbering.Areas, b record.
 				}
 				return number
 			})
-			if !slices.Equal(now.Numbers, e.Numbers) {
+			if edit && !slices.Equal(now.Numbers, e.Numbers) {
 				changes, keys = append(changes, fax.EntryChange{Was: &e, Now: now}), append(keys, b.Entry(e.ID))
 			}
 			after = e.ID

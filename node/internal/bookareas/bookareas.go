@@ -31,7 +31,7 @@ var noAreaCode = fax.DeclareMessage("entries-without-area",
 type Config struct {
 	Cluster    *cluster.Cluster
 	Conditions *alarm.Conditions
-	Complete   func(context.Context, numbering.Areas) (ambiguous []string, err error)
+	Complete   func(ctx context.Context, areas numbering.Areas, edit bool) (ambiguous []string, err error)
 }
 
 // Chore returns the work of the leader. A change of the areas starts it at once, before another site can join.
@@ -44,7 +44,9 @@ func (c Config) Chore() chore.Chore {
 		if err != nil || slices.Equal(areas, scanned) && start.Before(next) {
 			return err
 		}
-		ambiguous, err := c.Complete(ctx, areas)
+		// A cut-off site may be correcting the same number, and the merge would keep both.
+		connected := len(c.Cluster.OtherLiveNodes()) == len(nodes)-1
+		ambiguous, err := c.Complete(ctx, areas, connected)
 		if err == nil {
 			scanned, next = areas, start.Add(max(interval, idleRatio*time.Since(start)))
 			c.Conditions.Watch(fax.AlarmSettings, subject, func() string { return c.fault(ambiguous) })

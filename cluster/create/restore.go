@@ -2,11 +2,13 @@ package create
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/disk"
@@ -34,6 +36,7 @@ type Restored struct {
 	Jobs        ledger.Tally   // jobs after the restore
 	Rules       []fax.DialRule // rules removed because they name former nodes
 	Fingerprint string         // fingerprint of the cluster's CA
+	Tokens      []string       // API tokens and printer addresses that still work
 }
 
 // RestoreOptions holds the administrator's choices for a restore.
@@ -214,6 +217,8 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	defer cancel()
 	if o.RevokeTokens {
 		err = applySingle(ctx, n, ledger.RevokeTokens{Node: id.Name, At: now})
+	} else {
+		r.Tokens, err = reportTokens(ctx, queue, now)
 	}
 	authority := id.Authority()
 	state := ledger.Activation{Unchecked: !o.Trial, Since: now, Authority: authority[:], Proof: join.SuccessorProof(r.Contents.Root)}
@@ -223,4 +228,20 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	err = errors.Join(err, applySingle(ctx, n, ledger.SetActivation{To: state, By: id.Name, Node: id.Name}))
 	doubt := history.Doubt{Cause: "the cluster was restored from a backup", Since: c.Made, Until: now, Scope: history.All}
 	return errors.Join(err, applySingle(ctx, n, ledger.SkipEventNumbers{At: now}), queue.Declare(ctx, doubt, jobs))
+}
+
+var tokensKept = fax.DeclareMessage("tokens-kept",
+	"the restore kept tokens that may have been revoked since the backup; revoke those again, and acknowledge this alarm: %s")
+
+// reportTokens raises an alarm that lists the tokens of the backup, if it has any, and returns them.
+func reportTokens(ctx context.Context, q history.Queue, now fax.Millis) ([]string, error) {
+	tokens, err := q.Ledger.RevocableTokens(now)
+	if err != nil || len(tokens) == 0 {
+		return nil, err
+	}
+	// The backup may hold the alarm of an earlier restore, and a new text alone notifies nobody.
+	end := ledger.SetAlarm{Source: ledger.KeptTokensAlarm, ID: strings.ToLower(rand.Text()), Node: q.Node, At: now}
+	start := end
+	_, start.Text = ledger.StoredAlarm(start.Source, tokensKept.With(strings.Join(tokens, ", ")).String())
+	return tokens, errors.Join(q.Commit(ctx, end), q.Commit(ctx, start))
 }

@@ -270,6 +270,10 @@ func (h *handover) uploadOne(ctx context.Context, hash string) error {
 }
 
 func (h *handover) importReceived(ctx context.Context) error {
+	lost, err := h.lostWith()
+	if err != nil {
+		return err
+	}
 	var groups [][]ledger.Command
 	flush := func() error {
 		err := h.importAll(ctx, "jobs", groups)
@@ -309,6 +313,11 @@ func (h *handover) importReceived(ctx context.Context) error {
 		group := append([]ledger.Command{received}, former.Deliveries(unfinished, h.f.id.Name, fax.At(time.Now()))...)
 		if f.Imported != "" {
 			group[0] = ledger.ImportFax{Received: &received.Fax, Node: h.f.id.Name, At: fax.At(time.Now())}
+		}
+		// Filings are not imported, and the nodes that were lost with this one may have made further ones.
+		mark := ledger.MarkMayBeFiled{Faxes: []string{f.ID}}
+		if (f.Filed || h.diverged || len(lost) > 0) && h.cfg.Ledger.SupportsCommand(mark) {
+			group = append(group, mark)
 		}
 		if groups = append(groups, group); len(groups) == chunkSize {
 			if err := flush(); err != nil {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -19,6 +20,27 @@ type (
 		At   fax.Millis `msgpack:"t"`
 	}
 )
+
+// KeptTokensAlarm is the source of the alarm about the tokens that a restore has not revoked.
+var KeptTokensAlarm = fax.AlarmSource{Kind: fax.AlarmHistory, Subject: "tokens"}
+
+// RevocableTokens names the unexpired API tokens, as ACCOUNT/NAME, and then the personal printer addresses.
+func (l *Ledger) RevocableTokens(now fax.Millis) ([]string, error) {
+	return query(l.view, func(d *delta) (names []string) {
+		for _, r := range all[apiTokenRecord](d, inAPITokens) {
+			if r.Token.Expires == 0 || r.Token.Expires > now {
+				names = append(names, r.Token.Account+"/"+r.Token.Name)
+			}
+		}
+		slices.Sort(names)
+		for _, r := range all[accountRecord](d, inAccounts) {
+			if d.has(inPrinters, printerOwnerKey(r.Account.Name)) {
+				names = append(names, r.Account.Name+" (IPP)")
+			}
+		}
+		return names
+	})
+}
 
 // apply derives the new numbers from the time, because the same backup may have been restored
 // before. They stay below 2^53, which JavaScript can represent, until the year 2255.

@@ -204,6 +204,8 @@ var commandTable = [...]*commandType{
 
 	560: row[PutFilingLookup](quorumOnly, changingDestination, MaxCommand),
 	561: row[ExpireCredentials](quorumOnly, changingCredentials, MaxCommand),
+
+	665: row[MarkMayBeFiled](handedOver, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

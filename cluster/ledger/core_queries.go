@@ -317,7 +317,8 @@ type OwnedJob struct {
 // account was created (Born).
 type AssignedFax struct {
 	fax.ReceivedFax
-	Born []uint64
+	Born  []uint64
+	Filed bool // a destination has or may have some of its pages
 }
 
 // WholeJobs iterates over all jobs in id order.
@@ -337,7 +338,7 @@ func (l *Ledger) WholeReceived() iter.Seq2[AssignedFax, error] {
 				r.Assigned, r.Born = slices.Delete(r.Assigned, i, i+1), slices.Delete(r.Born, i, i+1)
 			}
 		}
-		return AssignedFax{r.ReceivedFax, r.Born}, r.ID
+		return AssignedFax{r.ReceivedFax, r.Born, len(r.Filed) > 0 || r.MayBeFiled}, r.ID
 	})
 }
 

@@ -123,6 +123,10 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 		}
 		d.nameCopies(&filings[i], f, earlier)
 	}
+	if f.MayBeFiled && !c.Confirm {
+		return nil, fax.Errorf(fax.Duplicate,
+			"this fax may have been filed before a restore or rollback; check the records system before you file it again")
+	}
 	return filings, nil
 }
 
@@ -179,7 +183,7 @@ func (c FileFax) file(d *delta, p StoredPaper, filing fax.Filing, endsTask bool)
 		v.mine = cabinetsOf(v.turns)
 	}
 	r := filingRecord{Filing: filing, Worker: c.Worker, Filer: v.self, From: v.origins(), EndsTask: endsTask}
-	f.Filings = append(f.Filings, r)
+	f.Filings, f.MayBeFiled = append(f.Filings, r), false
 	v.handToDestination(r)
 	d.updateFiled(f, r, s)
 	d.hastenReading(f.ID)

@@ -108,7 +108,7 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 		}
 	}
 	part := &receivedRecord{ReceivedFax: c.partOf(whole.ReceivedFax), Since: whole.Since, Claimant: whole.Claimant, CoClaimants: whole.CoClaimants}
-	part.KeptFor = d.keptFor(whole)
+	part.KeptFor, part.MayBeFiled = d.keptFor(whole), whole.MayBeFiled
 	if d.usesRevision6() {
 		part.Deputies = slices.DeleteFunc(slices.Clone(whole.Deputies), func(x deputation) bool { return left(x.For) })
 		part.AsMembers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.hasAsMember(o) }))

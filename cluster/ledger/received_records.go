@@ -38,6 +38,7 @@ type receivedRecord struct {
 	Filed      []filedPages   `msgpack:"fld,omitempty"`
 	Batch      string         `msgpack:"bat,omitempty"` // for a part, the fax in which its pages arrived
 	BatchPages []int          `msgpack:"bpg,omitempty"` // their numbers there
+	MayBeFiled bool           `msgpack:"mbf,omitempty"` // see MarkMayBeFiled
 
 	CodesOnly bool   `msgpack:"cdo,omitempty"` // Reading was made without OCR
 	Chosen    []byte `msgpack:"cho,omitempty"` // for each page, 1 if a user has set its rotation

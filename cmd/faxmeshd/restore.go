@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -63,8 +64,9 @@ log in again. The former servers are no longer members. Add them again with
 that name them are deleted and printed, so that you can add them again.
 
 Changes since the backup are undone: removed accounts, revoked tokens, old
-passwords and deleted faxes are back. On a terminal, restore offers to revoke all
-tokens; --revoke-tokens does so without asking.
+passwords and deleted faxes are back. On a terminal, restore revokes all tokens
+unless you answer no. Otherwise it keeps them and lists them in an alarm, unless
+you give --revoke-tokens. Filing a fax that was open needs a confirmation.
 
 Jobs that were queued at the time of the backup may have been sent since, so they
 are put on hold. Release or cancel them with "faxmeshd review". --resume-jobs
@@ -159,7 +161,7 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 	}
 	if !r.trial && !r.revokeTokens && !r.asJSON && a.Asking() {
 		fmt.Fprintln(a.Err, undoneChanges(found.Manifest))
-		if r.revokeTokens, err = a.Confirm("Revoke all API tokens and personal printer addresses?"); err != nil {
+		if r.revokeTokens, err = a.askRevocation(); err != nil {
 			return err
 		}
 	}
@@ -172,6 +174,18 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 	whole = backup.Resolve(opened, folder)
 	defer whole.Close()
 	return a.restoreFrom(ctx, r, found, whole, size)
+}
+
+// askRevocation asks whether to revoke the backup's tokens. Enter accepts.
+func (a *app) askRevocation() (bool, error) {
+	var answer string
+	err := a.ask(question{"Revoke all API tokens and personal printer addresses? (yes or no)", &answer, "yes", func() error {
+		if !slices.Contains([]string{"yes", "y", "no", "n"}, strings.ToLower(answer)) {
+			return errors.New("answer yes or no")
+		}
+		return nil
+	}})
+	return strings.HasPrefix(strings.ToLower(answer), "y"), err
 }
 
 // undoneChanges describes the kinds of change that restoring a backup undoes.
@@ -391,6 +405,9 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 		a.printLine("all sessions have ended, and all API tokens and personal printer addresses are revoked")
 	} else {
 		a.printLine("all sessions have ended; the backup's API tokens work, unless you restore with --revoke-tokens")
+	}
+	for _, token := range done.Tokens {
+		a.printLine("  %s", terminal.Clean(token))
 	}
 	a.printLine("\nthe node takes over the lines and gateways when it starts, unless it finds the original cluster running")
 	a.printLine("\nstart it:\n  %s", startCommand(r.dir))

@@ -29,6 +29,13 @@ func (r *request) addFilings(v *workView, id string) {
 		v.Holders = append(v.Holders, r.filingBadge(v.Failed))
 	}
 	v.Holders = append(v.Holders, r.surplusBadges(filings)...)
+	if !v.MayBeFiled {
+		return
+	}
+	if usable, _ := r.visit.UsableDestinations(r.Context()); len(usable) > 0 { // after an error, filing still asks
+		head, more := r.T("May have been filed already"), r.T("Check the records system: a restore or rollback may have undone the entry here.")
+		v.Holders = append(v.Holders, badge{Colour: "warn", Sign: "alarm", Head: head, More: more})
+	}
 }
 
 // surplusBadges names the copies that somebody should remove from their destinations.

@@ -92,6 +92,30 @@ func TestFilingAsksAfterColleague(t *testing.T) {
 	equal(t, strings.Contains(page, "Being delivered to Records") && !unescaped(page), true)
 }
 
+func TestFilingAsksAfterLostHistory(t *testing.T) {
+	c, b := filingDesk(t)
+	b.submit("/fax/two/file", b.filingForm("/fax/two/file", "Novak").Encode()) // its paper waits
+	now := fax.At(time.Now())
+	c.Apply(ledger.MarkMayBeFiled{Faxes: []string{"one", "two"}, Until: now, Node: "north", At: now})
+
+	const mark = "May have been filed already"
+	equal(t, strings.Contains(b.get("/todo/two").Body.String(), "Not confirmed by Records"), true)
+	equal(t, strings.Contains(b.get("/todo/one").Body.String(), mark), true)
+	b.submit("/fax/one/split", "page=2&"+formKeyField+"=k")
+	withPart := must(c.admin.Received(t.Context(), fax.InboxFilter{}))(t)
+	equal(t, len(withPart), 3)
+	for _, f := range withPart {
+		equal(t, strings.Contains(b.get("/fax/"+f.ID+"/file").Body.String(), mark), true)
+	}
+	form := b.filingForm("/fax/one/file", "Berg")
+	equal(t, strings.Contains(b.post("/fax/one/file", form).Body.String(), "may have been filed before a restore"), true)
+	equal(t, len(must(c.admin.Filings(t.Context(), "one"))(t)), 0)
+	form.Set("duplicate", "1")
+	b.submit("/fax/one/file", form.Encode())
+	equal(t, must(c.admin.Filings(t.Context(), "one"))(t)[0].Surplus, false)
+	equal(t, must(c.admin.Work(t.Context(), "", "one", ""))(t).MayBeFiled, false)
+}
+
 func TestSendToDestination(t *testing.T) {
 	c, b := filingDesk(t)
 	next := func(path string, form url.Values) string { return b.post(path, form).Header().Get("Location") }

@@ -50,6 +50,8 @@ var exempt = map[string]string{
 	"it needs a records system; see TestModelFilingAtCutOffSite, and TestFilingStories in node/desk": `FileFax
 		PutFilingDestination DropFilingDestination PutFilingLookup`,
 
+	"it needs a records system and a lost period; see TestModelFilingAfterRollback": `MarkMayBeFiled`,
+
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,

@@ -136,6 +136,17 @@ func (c *team) file(side int, id, patient string, pages ...int) fax.Filing {
 	return filings[0]
 }
 
+// fileInDoubt files a paper that may have been filed in a lost period, which must need a confirmation.
+func (c *team) fileInDoubt(id, patient string, pages ...int) fax.Filing {
+	if _, err := c.tryFiling(0, id, patient, pages...); fax.KindOf(err) != fax.Duplicate {
+		c.fault(filedOnce, "filing a fax in doubt returns %v", err)
+	}
+	paper := fax.Paper{Pages: pages, Destination: "records", Fields: map[string]string{"Patient": patient}}
+	filings, err := c.visit(0, "ann").File(c.within(), fax.FilingRequest{Fax: id, Papers: []fax.Paper{paper}, Confirm: true})
+	c.must("confirm a filing", err)
+	return filings[0]
+}
+
 // awaitListed waits until the faxes of the filings are listed for exactly these people.
 func (c *team) awaitListed(side int, want string, filings ...fax.Filing) {
 	for end := time.Now().Add(5 * time.Minute); ; time.Sleep(5 * time.Second) {
@@ -235,7 +246,38 @@ func TestModelFilingAtCutOffSite(t *testing.T) {
 	})
 }
 
-// A part outlives its deleted batch. After a restore, neither a repeated delivery nor a repeated filing makes a second file.
+// All servers return to snapshots in which one fax is open, and the paper of another waits. That paper was cancelled since.
+func TestModelFilingAfterRollback(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	records := newPaperArchive(t)
+	playTeam(t, func(c *team) {
+		c.putDestination(fax.KindWebhook, records.url)
+		open, wrong := c.receiveFor(0, "@ward"), c.file(0, c.receiveFor(0, "@ward"), "wrong")
+		c.heal()
+		images := map[*host]string{}
+		for _, h := range c.hosts {
+			images[h] = storeStory{world: c.world}.cloned(h).dir
+		}
+		c.must("cancel the paper", c.visit(0, "bea").Act(c.within(), c.request(0, wrong.Fax, parseMove("bea cancel-filing"))))
+		c.crash(c.hosts...)
+		for _, h := range c.hosts {
+			h.dir, h.holdQueue = images[h], true
+			c.restart(h)
+		}
+		c.awaitAlarm(fax.AlarmHistory)
+		clear(c.visits[0])
+		records.accept(10)
+		c.awaitListed(0, wardHas, wrong)
+		c.awaitListed(0, "", c.fileInDoubt(open, "1"), c.file(0, c.receiveFor(0, "@ward"), "2"))
+		if records.has(wrong) {
+			c.fault(filedOnce, "the cancelled paper has arrived")
+		}
+	})
+}
+
+// A part outlives its deleted batch. After a restore, its waiting paper returns, and filing needs a confirmation.
+// The same values then make no second file.
 func TestModelFilingAfterDeletionAndRestore(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
@@ -270,7 +312,8 @@ func TestModelFilingAfterDeletionAndRestore(t *testing.T) {
 		c.crash(c.hosts...)
 		c.grow(backups.restored(backup))
 		clear(c.visits[0])
-		c.awaitListed(0, "", part, c.file(0, later, "2", 1))
+		c.awaitListed(0, wardHas, part)
+		c.awaitListed(0, "", c.fileInDoubt(part.Fax, "1"), c.fileInDoubt(later, "2", 1))
 		takeFiles(0)
 
 		c.must("delete a filed paper", erase(part.Fax))

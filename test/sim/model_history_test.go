@@ -19,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 const lossIsReported rule = "an alarm reports destroyed data, and an ordinary crash raises none"
@@ -216,7 +217,7 @@ func (w *world) activeAlarm(kind fax.AlarmKind) *fax.Alarm {
 	w.heal()
 	alarms, err := w.office(step{}).Alarms(w.within())
 	w.must("list the alarms", err)
-	if i := slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.Active() && a.Kind == kind && a.Node == "" }); i >= 0 {
+	if i := slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.Active() && a.Kind == kind && a.Node == "" && !isAboutTokens(a) }); i >= 0 {
 		return &alarms[i]
 	}
 	return nil
@@ -255,6 +256,7 @@ func (w *world) review(alarmDue bool) {
 	if alarm == nil {
 		return
 	}
+	w.reviewTokens()
 	w.tell("alarm: %s", alarm.Text)
 	w.must("acknowledge the alarm", w.office(step{}).AcknowledgeAlarm(w.within(), alarm.ID))
 	h := w.hosts[0]
@@ -276,6 +278,17 @@ func (w *world) review(alarmDue bool) {
 	}
 	for _, state := range []fax.State{fax.Cancelled, fax.Queued} {
 		w.must("decide on the faxes in doubt", c.Call(w.within(), cluster.MethodReview, cluster.ReviewOrder{State: state, Jobs: decided[state]}, nil))
+	}
+}
+
+func isAboutTokens(a fax.Alarm) bool { return a.AlarmSource == ledger.KeptTokensAlarm }
+
+// reviewTokens acknowledges the alarm about the tokens that a restore has kept.
+func (w *world) reviewTokens() {
+	alarms, err := w.office(step{}).Alarms(w.within())
+	w.must("list the alarms", err)
+	if i := slices.IndexFunc(alarms, isAboutTokens); i >= 0 {
+		w.must("acknowledge the tokens", w.office(step{}).AcknowledgeAlarm(w.within(), alarms[i].ID))
 	}
 }
 

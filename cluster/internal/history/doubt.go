@@ -11,6 +11,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -157,9 +158,28 @@ func (q Queue) direct(ctx context.Context, jobs []string, state fax.State) (chan
 	return changed, nil
 }
 
-// Declare holds the jobs and raises the alarm about d. It may be repeated after an error.
+// markReceived marks the received faxes that may have been filed in the period of d. Filing needs a quorum, so
+// the changes that only one node had include none.
+func (q Queue) markReceived(ctx context.Context, d Doubt) error {
+	c := ledger.MarkMayBeFiled{Until: max(d.Since, d.Until), Node: q.Node, At: fax.At(time.Now())}
+	if d.Scope != All || !q.Ledger.SupportsCommand(c) {
+		return nil
+	}
+	faxes, err := q.Ledger.AwaitingFiling(c.Until)
+	if err != nil {
+		return err
+	}
+	for c.Faxes = range slices.Chunk(faxes, holdBatch) {
+		if err := q.Commit(ctx, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Declare holds the jobs, marks the open received faxes and raises the alarm about d. It may be repeated after an error.
 func (q Queue) Declare(ctx context.Context, d Doubt, jobs []string) error {
-	if err := q.hold(ctx, d, jobs); err != nil {
+	if err := cmp.Or(q.hold(ctx, d, jobs), q.markReceived(ctx, d)); err != nil {
 		return err
 	}
 	const remedy = "; faxmeshd review lists the faxes that are held because they may have been sent"

@@ -145,16 +145,14 @@ func (m *Monitor) check(ctx context.Context) error {
 	} else if err := m.surveyCluster(ctx, &s, settings); err != nil {
 		return err
 	}
-	covers := s.Covers
-	s.Covers = func(source fax.AlarmSource) bool { // a lost period is no fault that a survey could find
-		return covers(source) && (source != fax.AlarmSource{Kind: fax.AlarmHistory} || m.Cluster.HistoryReviewed())
-	}
 	s.At, s.Starved = time.Now(), m.pulseOverdue()
 	s.Starved = m.starved.Swap(false) || s.Starved
 	active, err := m.Cluster.Ledger().ActiveAlarms()
 	if err != nil {
 		return err
 	}
+	covers := s.Covers
+	s.Covers = func(source fax.AlarmSource) bool { return covers(source) && !m.awaitsReview(source, active) }
 	quorum := fax.AlarmSource{Kind: fax.AlarmQuorum, Node: m.Cluster.Name()}
 	if alone && alarm.IndexActive(active, quorum) < 0 && m.LeavesQuorumAlarm() {
 		delete(s.Faults, quorum)
@@ -190,6 +188,14 @@ func (m *Monitor) check(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// awaitsReview reports whether an alarm about a lost period still needs an administrator. No survey finds such a fault.
+func (m *Monitor) awaitsReview(source fax.AlarmSource, active []fax.Alarm) bool {
+	if source == ledger.KeptTokensAlarm {
+		return slices.ContainsFunc(active, func(a fax.Alarm) bool { return a.AlarmSource == source && a.Acknowledged == 0 })
+	}
+	return source == fax.AlarmSource{Kind: fax.AlarmHistory} && !m.Cluster.HistoryReviewed()
 }
 
 // addFaults adds the faults of a node to s. node is "" for faults of the whole cluster.

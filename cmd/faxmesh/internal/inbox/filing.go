@@ -58,7 +58,7 @@ none is filed. A paper that the destination refuses returns to the inbox.`,
 		return err
 	})
 	cmd.Flags().StringVar(&r.Key, "idempotency-key", "", "unique key; repeating the command with the same key files nothing twice")
-	cmd.Flags().BoolVar(&r.Confirm, "again", false, "file pages that the destination already has")
+	cmd.Flags().BoolVar(&r.Confirm, "again", false, "file pages that the destination has or may have")
 	cmd.Flags().BoolVarP(&wait, "wait", "w", false, "wait until each paper is delivered or has failed")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

@@ -82,6 +82,13 @@ func (n *Node) CheckSettings(ctx context.Context, check func(context.Context) ma
 	}
 }
 
+// WatchBackupDisk keeps an alarm raised, until ctx is done, while an active cluster has all its data on this node's disk.
+func (n *Node) WatchBackupDisk(ctx context.Context) {
+	if n.inactive == "" {
+		n.backups.WatchDisk(ctx, n.config().Cluster.Dir)
+	}
+}
+
 func (n *Node) expiries() map[string]string {
 	warnings := map[string]string{}
 	if signOn := n.signOn.Load(); signOn != nil {

@@ -17,7 +17,7 @@ const (
 	AlarmDelivery    AlarmKind = "delivery"    // a fax has not reached its printer, folder or mail address
 	AlarmMail        AlarmKind = "mail"        // mail to fax cannot open its port or process its mailbox
 	AlarmGateway     AlarmKind = "gateway"     // the web server or fax printer cannot open its port, or a watched folder cannot be processed
-	AlarmBackup      AlarmKind = "backup"      // the last scheduled backup is too old
+	AlarmBackup      AlarmKind = "backup"      // the last scheduled backup is too old, or all data is on one disk
 	AlarmDirectory   AlarmKind = "directory"   // accounts cannot be synchronized with the LDAP directory
 	AlarmRule        AlarmKind = "rule"        // routing rules of a disabled or removed account still mail or forward faxes
 	AlarmSettings    AlarmKind = "settings"    // a setting has no effect, or names something that the node cannot use
@@ -37,6 +37,9 @@ var AlarmKinds = []AlarmKind{
 	AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory,
 	AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping, AlarmRelease, AlarmLookup,
 }
+
+// SoleCopySubject is the subject of the AlarmBackup of a single server that has no backup on another disk.
+const SoleCopySubject = "sole-copy"
 
 // Remedy returns the section of the manual that explains how to end an alarm of this kind, as a
 // URL relative to the address of the web client.

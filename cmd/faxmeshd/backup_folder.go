@@ -16,6 +16,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/node"
 )
 
@@ -32,17 +33,14 @@ access to the folder, and restarts once its calls have ended.`,
 		Example: "  faxmeshd backup-folder /mnt/backup",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			folder, err := filepath.Abs(filepath.Join(args[0], "faxmesh"))
-			if err = cmp.Or(requireData(dir), err); err == nil {
-				err = a.setBackupFolder(cmd.Context(), dir, folder)
+			if err := a.checkBackupSettings(cmd.Context(), dir); err != nil {
+				return err
 			}
+			folder, err := a.setBackupDisk(dir, args[0])
 			if err != nil {
 				return err
 			}
 			a.printLine("[BACKUP] FOLDER is now %s; delete the earlier backups once you no longer need them", folder)
-			if sameFileSystem(dir, folder) {
-				a.warn([]string{args[0] + " is on the same disk as the node's data, so the backups would be lost with it; mount another disk there, and repeat this command"})
-			}
 			return a.firstBackup(cmd.Context(), dir)
 		},
 	}
@@ -50,7 +48,11 @@ access to the folder, and restarts once its calls have ended.`,
 	return cmd
 }
 
-func (a *app) setBackupFolder(ctx context.Context, dir, folder string) error {
+// checkBackupSettings returns an error if a folder in the node's settings file would not get backups.
+func (a *app) checkBackupSettings(ctx context.Context, dir string) error {
+	if err := requireData(dir); err != nil {
+		return err
+	}
 	values, err := a.readSettings(dir, a.nodeEnvironment(ctx, dir))
 	if err != nil {
 		return err
@@ -61,6 +63,23 @@ func (a *app) setBackupFolder(ctx context.Context, dir, folder string) error {
 	if given, file := values.Secret("BACKUP", "PASSPHRASE"); given == "" && file == "" {
 		return errors.New("first choose a passphrase under Administration > Backup, or set [BACKUP] PASSPHRASE")
 	}
+	return nil
+}
+
+// setBackupDisk makes a folder on disk the node's backup folder, and returns its path.
+func (a *app) setBackupDisk(dir, disk string) (string, error) {
+	folder, err := filepath.Abs(filepath.Join(disk, "faxmesh"))
+	if err == nil {
+		err = setBackupFolder(dir, folder)
+	}
+	if err == nil && !diskspace.Separate(dir, folder) {
+		a.warn([]string{disk + " is on the same disk as the node's data, so the backups would be lost with it; " +
+			"mount another disk there, and run faxmeshd backup-folder"})
+	}
+	return folder, err
+}
+
+func setBackupFolder(dir, folder string) error {
 	if err := os.Mkdir(folder, 0o700); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s does not exist; mount the backup disk there first", filepath.Dir(folder))
 	} else if err != nil && !errors.Is(err, fs.ErrExist) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
@@ -28,6 +29,15 @@ type initFlags struct {
 	passwordFile  string
 	tokenFile     string
 	token         tokenTerms
+	wantsToken    bool   // a flag concerns the join token
+	backupDisk    string // the answer at a terminal
+}
+
+// initResult holds the values that init shows once. Each but the fingerprint may be empty.
+type initResult struct {
+	fingerprint string // hex SHA-256 of the CA certificate
+	token       string
+	passphrase  string // of the backups
 }
 
 func (a *app) initCommand() *cobra.Command {
@@ -37,10 +47,12 @@ func (a *app) initCommand() *cobra.Command {
 		Short: "Create a new cluster with this machine as its first server",
 		Long: `Create a new cluster with this machine as its first server. This creates the
 cluster's certificate authority, the first administrator account and the server's
-settings, and prints a join token for adding more servers.
+settings. With --token-file, --uses or --hours it also creates a join token for
+adding more servers.
 
-At a terminal, init asks for the site, country, web address and password. It then
-prints the command that starts the server, and the address to open in a browser.
+At a terminal, init asks for the site, country, web address, backup folder and
+password. It then prints a passphrase for the backups, the command that starts the
+server, and the address to open in a browser.
 
 With --password-file or --password-stdin, or without a terminal, nothing is asked.
 If no password is given, a random one is printed once. If such a command has --name,
@@ -50,7 +62,10 @@ add --url or --web-listen to serve browsers on other machines.`,
   faxmeshd init --data north --name north --listen 127.0.0.1:7487 \
       --client-listen 127.0.0.1:7488 --admin admin --password-file admin.pw`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.initCluster(cmd.Context(), f) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.wantsToken = f.tokenFile != "" || cmd.Flags().Changed("uses") || cmd.Flags().Changed("hours")
+			return a.initCluster(cmd.Context(), f)
+		},
 	}
 	f.setup.flags(cmd)
 	cmd.Flags().StringVar(&f.url, "url", "", "public address of the web client, such as https://fax.example.com")
@@ -59,7 +74,7 @@ add --url or --web-listen to serve browsers on other machines.`,
 	cmd.Flags().StringVar(&f.admin, "admin", defaultAdmin, "name of the first administrator")
 	cmd.Flags().BoolVar(&f.passwordStdin, "password-stdin", false, "read the administrator's password from the first line of standard input")
 	cmd.Flags().StringVar(&f.passwordFile, "password-file", "", "read the administrator's password from the first line of this file")
-	cmd.Flags().StringVar(&f.tokenFile, "token-file", "", "write the join token to this file instead of printing it")
+	cmd.Flags().StringVar(&f.tokenFile, "token-file", "", "create a join token, and write it to this file")
 	cmd.MarkFlagsMutuallyExclusive("password-stdin", "password-file")
 	f.token.flags(cmd)
 	return cmd
@@ -78,6 +93,9 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	}
 	if asking {
 		if err := a.askOrganisation(&f.setup); err != nil {
+			return err
+		}
+		if err := a.askBackupDisk(&f.backupDisk); err != nil {
 			return err
 		}
 	}
@@ -119,15 +137,40 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	if err := f.write(file); err != nil {
 		return err
 	}
-	invitation, err := invite(ctx, options, f.admin, f.token)
+	result, err := f.createSecrets(ctx, options)
 	if err != nil {
-		return fmt.Errorf("the cluster was created, but creating a join token failed: %w; create one with faxmeshd token --data %s", err, f.dir)
+		return fmt.Errorf("the cluster was created, but has no join token or backup passphrase yet: %w", err)
 	}
-	if err := a.printInitResult(f, options, values.Server().Web, invitation, password, created); err != nil {
+	if err := a.printInitResult(f, options, values.Server().Web, result, password, created); err != nil {
 		return err
+	}
+	if f.backupDisk != "" {
+		a.printLine("\nwrite down the passphrase of the backups, away from this machine; it is not shown again, and a restore needs it:\n  %s",
+			result.passphrase)
+		a.Result("passphrase", result.passphrase)
+		if _, err := a.setBackupDisk(f.dir, f.backupDisk); err != nil {
+			a.warn([]string{fmt.Sprintf("cannot use %s for backups: %v; choose a folder with faxmeshd backup-folder", f.backupDisk, err)})
+		}
 	}
 	a.printNextSteps(ctx, &f.setup, values.Server().Web, options.ClientAddr)
 	return nil
+}
+
+// createSecrets gives the new cluster the join token and the backup passphrase that f calls for.
+func (f *initFlags) createSecrets(ctx context.Context, options cluster.Options) (r initResult, err error) {
+	err = withCluster(ctx, options, func(ctx context.Context, c *cluster.Cluster) (err error) {
+		chain := c.Certificate().Certificate
+		r.fingerprint = wire.Fingerprint(chain[len(chain)-1])
+		if f.wantsToken {
+			r.token, err = f.token.create(ctx, c, f.admin)
+		}
+		if err != nil || f.backupDisk == "" {
+			return err
+		}
+		r.passphrase = strings.ToLower(rand.Text())
+		return machine(f.dir).Store(ctx, c, f.admin, fax.SettingEdit{Name: "BACKUP.PASSPHRASE", Value: r.passphrase})
+	})
+	return r, err
 }
 
 // clusterSettings returns the first settings of the new cluster, each in the scope of its key.
@@ -175,18 +218,23 @@ func (f *initFlags) askPassword(t terminal.Terminal) (string, error) {
 	}
 }
 
-func (a *app) printInitResult(f initFlags, node cluster.Options, web settings.Web, invitation invitation, password string, created bool) error {
-	token := invitation.token
+func (a *app) printInitResult(f initFlags, node cluster.Options, web settings.Web, r initResult, password string, created bool) error {
 	a.printLine("created a new cluster with node %s in %s", node.Name, f.dir)
-	a.printLine("cluster fingerprint (clients see it at their first login):\n  %s", invitation.fingerprint)
+	a.printLine("cluster fingerprint (clients see it at their first login):\n  %s", r.fingerprint)
 	a.printLine("the administrator is %s", f.admin)
 	a.Result("node", node.Name)
-	a.Result("fingerprint", invitation.fingerprint)
+	a.Result("fingerprint", r.fingerprint)
 	a.Result("administrator", f.admin)
 	if created {
 		a.printLine("the administrator's password is %s; it is not shown again", password)
 		a.Result("password", password)
 	}
+	a.printLine("\nto log in from the command line:\n  faxmesh login %s@%s", f.admin, node.ClientAddr)
+	if r.token == "" {
+		a.printLine("\nto add a node later, create a join token:\n  faxmesh admin token")
+		return nil
+	}
+	token := r.token
 	if f.tokenFile != "" {
 		if err := settings.WriteDurably(f.tokenFile, []byte(token+"\n"), 0o600); err != nil {
 			return err
@@ -206,6 +254,5 @@ func (a *app) printInitResult(f initFlags, node cluster.Options, web settings.We
 		join += " --web-listen :443"
 	}
 	a.printLine("\nto add a node later, on its own machine (the token is valid for %d nodes and %d hours):\n  %s --token %s %s", f.token.uses, f.token.hours, join, token, node.PeerAdvertise)
-	a.printLine("\nto log in from the command line:\n  faxmesh login %s@%s", f.admin, node.ClientAddr)
 	return nil
 }

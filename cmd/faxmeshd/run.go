@@ -180,6 +180,7 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 	}
 	_ = cfg.Follow(n)                      // a new node has only now received the settings; the node logs and retries an error
 	go n.CheckSettings(ctx, live.findings) // not awaited: it may hang on a network share
+	go n.WatchBackupDisk(ctx)              // likewise
 	return a.serve(ctx, n, r, log)
 }
 

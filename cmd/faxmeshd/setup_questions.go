@@ -76,6 +76,16 @@ func (a *app) askOrganisation(s *setup) error {
 	return a.ask(question{"Web address, such as fax.example.com (empty: this machine's IP address)", &s.url, "", valid})
 }
 
+// askBackupDisk asks where a new cluster writes its backups.
+func (a *app) askBackupDisk(disk *string) error {
+	return a.ask(question{"Folder for backups, on another disk (empty: choose it later)", disk, "", func() error {
+		if info, err := os.Stat(*disk); *disk != "" && (err != nil || !info.IsDir()) {
+			return fmt.Errorf("there is no folder %s; mount the backup disk there first", *disk)
+		}
+		return nil
+	}})
+}
+
 // hostName returns the machine's name without its domain, or "" if it cannot name a node.
 func hostName() string {
 	full, _ := os.Hostname()

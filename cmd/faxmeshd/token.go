@@ -10,7 +10,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
@@ -43,22 +42,8 @@ func (t *tokenTerms) check() error {
 	return nil
 }
 
-// invitation is a join token with the identity of the cluster that issued it.
-type invitation struct {
-	token       string
-	fingerprint string // hex SHA-256 of the CA certificate
-}
-
-// invite creates a join token on a stopped node.
-func invite(ctx context.Context, opt cluster.Options, creator string, terms tokenTerms) (invitation, error) {
-	var created invitation
-	err := withCluster(ctx, opt, func(ctx context.Context, c *cluster.Cluster) (err error) {
-		created.token, err = c.NewToken(ctx, creator, terms.uses, time.Duration(terms.hours)*time.Hour)
-		chain := c.Certificate().Certificate
-		created.fingerprint = wire.Fingerprint(chain[len(chain)-1])
-		return err
-	})
-	return created, err
+func (t *tokenTerms) create(ctx context.Context, c *cluster.Cluster, creator string) (string, error) {
+	return c.NewToken(ctx, creator, t.uses, time.Duration(t.hours)*time.Hour)
 }
 
 // withCluster starts a stopped node's cluster layer (no modems or clients), calls fn, and
@@ -92,12 +77,14 @@ machine instead.`,
 				return err
 			}
 			return a.withStoppedNode(dir, "faxmesh admin token", func(opt cluster.Options) error {
-				created, err := invite(cmd.Context(), opt, opt.Name, terms)
-				if err == nil {
-					a.printLine("%s", created.token)
-					a.Result("token", created.token)
-				}
-				return err
+				return withCluster(cmd.Context(), opt, func(ctx context.Context, c *cluster.Cluster) error {
+					token, err := terms.create(ctx, c, opt.Name)
+					if err == nil {
+						a.printLine("%s", token)
+						a.Result("token", token)
+					}
+					return err
+				})
 			})
 		},
 	}

@@ -3,13 +3,16 @@
 package config
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
@@ -52,6 +55,31 @@ type Machine struct {
 
 // Stored returns the node's last copy of the cluster's settings. After an error it is empty.
 func (m Machine) Stored() (Stored, error) { return nodesettings.Load(m.Dir) }
+
+// Store changes a setting in the name of the account by, in a cluster whose only node is not running.
+func (m Machine) Store(ctx context.Context, c *cluster.Cluster, by string, edit fax.SettingEdit) error {
+	store, err := nodesettings.New(nodesettings.Config{
+		Dir:      m.Dir,
+		Scope:    fax.SettingScope{Node: c.Name(), Site: c.Site()},
+		Ledger:   c.Ledger(),
+		Key:      c.Keys().SettingsKey(),
+		Machines: func(context.Context) map[string]settings.Layer { return nil },
+		Log:      slog.Default(),
+	})
+	if err != nil {
+		return err
+	}
+	r, err := store.Plan(ctx, c.Ledger(), []fax.SettingEdit{edit})
+	if err != nil {
+		return err
+	}
+	r.Change.By, r.Change.Node, r.Change.At = by, c.Name(), fax.At(time.Now())
+	if err := c.Commit(ctx, r.Change); err != nil {
+		return err
+	}
+	_, err = store.Snapshot() // updates the copy that Stored reads
+	return err
+}
 
 // Movable returns a node.SettingsRequest.Move. read returns the secret or certificates in a named file.
 func Movable(values *settings.Values, read func(name string) (string, error)) ([]settings.Layer, error) {

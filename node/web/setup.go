@@ -73,13 +73,17 @@ func (r *request) checklist() (checklist, error) {
 	}
 	lines, down := countLines(nodes)
 	backup := r.visit.overview.backup.get(r, (*request).lastBackup)
+	alarms, alarmsErr := r.visit.Alarms(r.Context())
+	oneDisk := len(nodes) == 1 && slices.ContainsFunc(alarms, func(a fax.Alarm) bool {
+		return a.Kind == fax.AlarmBackup && a.Subject == fax.SoleCopySubject && a.Active() && a.Acknowledged == 0
+	})
 	done := map[string]bool{
 		"location": isSet("TELEPHONE.COUNTRY"),
 		"line":     lines > down,
 		"fax":      inUse || slices.ContainsFunc(proofs, sends),
 		"people":   len(accounts) > 1,
 		"mail":     isSet("MAIL.SERVER"),
-		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,
+		"backup":   !oneDisk && (isSet(passphraseKey) || backup != nil && backup.At != 0),
 		"site":     len(nodes) > 1,
 	}
 	// A location is not listed: its test also fails for a blocked or mistyped number.
@@ -99,7 +103,7 @@ func (r *request) checklist() (checklist, error) {
 			steps[i].Proof = r.defaultProof(proofs)
 		}
 	}
-	return steps, cmp.Or(nodesErr, accountsErr, sentErr, storedErr, proofsErr)
+	return steps, cmp.Or(nodesErr, accountsErr, sentErr, storedErr, proofsErr, alarmsErr)
 }
 
 func (s *Server) testFailed(section string) bool {

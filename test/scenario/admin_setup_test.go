@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -95,6 +96,10 @@ func TestSettingForms(t *testing.T) {
 
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrose", faultAt("BACKUP.PASSPHRASE"))
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrase&do=test", "The test passed")
+	client := o.node.login(t, "admin", adminPassword)
+	oneDisk := awaitAlarm(t, client, fax.AlarmBackup, fax.SoleCopySubject, true)
+	admin.expect("/admin/setup", "", `step-backup">`)
+	must(0, client.AcknowledgeAlarm(t.Context(), oneDisk.ID))(t)
 	admin.edit(location, "do=test&subject=5550100", "The test passed", `\+49 ?30 ?5550100`)
 	admin.edit(mail, "do=test", faultAt("subject"))
 	admin.edit(mail, "do=test&subject=a@example.org", "The test failed", "refused", "Check this setting", `!(?s)Check this setting.*Check this setting`)

@@ -1,4 +1,4 @@
-package main
+package diskspace
 
 import (
 	"os"
@@ -6,11 +6,11 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// sameFileSystem reports whether two existing files are on one volume.
-func sameFileSystem(a, b string) bool {
+// Separate reports whether two files exist, and are on different volumes.
+func Separate(a, b string) bool {
 	x, errA := volumeSerial(a)
 	y, errB := volumeSerial(b)
-	return errA == nil && errB == nil && x == y
+	return errA == nil && errB == nil && x != y
 }
 
 func volumeSerial(name string) (uint32, error) {

@@ -27,6 +27,9 @@ So replace the administrators' passwords at once, with faxmeshd reset-password.`
 			err := requireData(dir)
 			if err == nil && !yes && a.Asking() {
 				yes, err = a.Confirm("Sign everybody out, and require new passwords and second factors?")
+				if yes && !request.RevokeTokens {
+					request.RevokeTokens, err = a.askRevocation()
+				}
 			}
 			if err != nil || !yes {
 				return cmp.Or(err, errors.New("nothing was changed; confirm with --yes"))

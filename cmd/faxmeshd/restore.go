@@ -176,7 +176,7 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 	return a.restoreFrom(ctx, r, found, whole, size)
 }
 
-// askRevocation asks whether to revoke the backup's tokens. Enter accepts.
+// askRevocation asks whether to revoke all tokens. Enter accepts.
 func (a *app) askRevocation() (bool, error) {
 	var answer string
 	err := a.ask(question{"Revoke all API tokens and personal printer addresses? (yes or no)", &answer, "yes", func() error {

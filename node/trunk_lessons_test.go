@@ -69,8 +69,11 @@ func TestTrunkLessons(t *testing.T) {
 // guardedTrunk refuses an address and lacks TLS until it is repaired.
 type guardedTrunk struct {
 	learningTrunk
-	repaired atomic.Bool
+	repaired     atomic.Bool
+	mayDowngrade atomic.Pointer[bool]
 }
+
+func (t *guardedTrunk) AllowDowngrade(allow bool) { t.mayDowngrade.Store(&allow) }
 
 func (t *guardedTrunk) Trusts(netip.Addr) bool { return t.repaired.Load() }
 
@@ -111,6 +114,9 @@ func TestRefusedAddressAndClearTextAreReported(t *testing.T) {
 				t.Errorf("want %d of each; refused: %v; alarms: %s", want, refused, active)
 			}
 			trunk.repaired.Store(true)
+		}
+		if may := trunk.mayDowngrade.Load(); may == nil || *may {
+			t.Error("the trunk of a new cluster was not forbidden to fall back to clear text")
 		}
 	})
 }

@@ -36,3 +36,31 @@ func TestTrunkLessons(t *testing.T) {
 	must(t, l, SetTrunkLines{Node: "north"})
 	want(0)
 }
+
+func TestOlderTrunks(t *testing.T) {
+	l := fresh(t)
+	announce := func(trunks ...string) {
+		c := SetTrunkLines{Node: "north"}
+		for i, name := range trunks {
+			c.Lines = append(c.Lines, TrunkLine{Trunk: name, Line: fmt.Sprint("line", i), Channels: 1})
+		}
+		must(t, l, c)
+	}
+	expect := func(when string) {
+		t.Helper()
+		for name, want := range map[string]bool{"old": true, "new": false} {
+			if got, err := l.IsOlderTrunk(name); got != want || err != nil {
+				t.Errorf("%s: got %v, %v for the %s trunk", when, got, err, name)
+			}
+		}
+	}
+	must(t, l, PutNode{Node: fax.Node{Name: "north", PeerAddr: "a:1", ClientAddr: "a:2", Fingerprint: strings.Repeat("a", 64)}})
+	announce("old")
+	expect("before the upgrade")
+	must(t, l, FinishUpgrade{At: 1, Level: Revision10})
+	announce()
+	expect("while the trunk cannot be opened")
+	announce("old", "new")
+	must(t, l, FinishUpgrade{At: 2, Level: Revision10})
+	expect("after the upgrade")
+}

@@ -128,3 +128,23 @@ func (c HoldTrunk) apply(d *delta) (*fax.Job, error) {
 	}
 	return nil, nil
 }
+
+const keyOlderTrunks = "older-trunks" // in inMeta; the names of the trunks at the upgrade to Revision10
+
+// noteOlderTrunks stores the names apart from the trunks, whose records go whenever no node can open them.
+func (d *delta) noteOlderTrunks() {
+	if names := d.keys(inTrunks, ""); len(names) > 0 {
+		d.store(inMeta, keyOlderTrunks, names)
+	}
+}
+
+// IsOlderTrunk reports whether the cluster had a trunk before it completed its upgrade to release 0.10.
+func (l *Ledger) IsOlderTrunk(name string) (bool, error) {
+	return query(l.view, func(d *delta) bool {
+		if !d.has(inMeta, keyUpgraded10) {
+			return d.has(inTrunks, name)
+		}
+		names := load[[]string](d, inMeta, keyOlderTrunks)
+		return names != nil && slices.Contains(*names, name)
+	})
+}

@@ -16,6 +16,7 @@ func (c FinishUpgrade) apply(d *delta) (*fax.Job, error) {
 	}
 	if c.Level >= Revision10 && !d.has(inMeta, keyUpgraded10) {
 		d.put(inMeta, keyUpgraded10, []byte(number64(uint64(c.At))))
+		d.noteOlderTrunks()
 		d.migrateObserverMail(c.Node, c.At)
 	}
 	return nil, nil

@@ -77,7 +77,7 @@ type Config struct {
 	// It may be a list too; only the first Server is then used.
 	Proxy string
 	// Transport is the transport to the server. If empty, the NAPTR and SRV records decide,
-	// and UDP is used if there are none.
+	// and UDP is used if there are none. See also Trunk.AllowDowngrade.
 	Transport Transport
 	// TLS configures TLS connections to the server; nil trusts the system's authorities.
 	// Connections from the server are accepted only if TLS has a certificate.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 
 	sipgo "github.com/emiago/sipgo/sip"
@@ -81,7 +82,7 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 		findings = append(findings, f)
 		return f.OK
 	}
-	defer func() { findings = append(findings, t.checkDowngrade()...) }()
+	defer func() { findings = slices.Concat(findings, t.checkDowngrade(), t.checkAvoided()) }()
 	cfg := &t.cfg
 	report("settings", nil, "valid")
 	session, err := t.ports.Open(true)

@@ -47,6 +47,10 @@ func (t *Trunk) lookup(ctx context.Context, refresh bool) ([]hop, error) {
 		return known, nil
 	}
 	t.tls.expected = t.tls.expected || found[0].transport == TLS
+	found = t.tls.permitted(found)
+	if len(found) == 0 { // DNS no longer lists the TLS servers
+		return t.servers, nil
+	}
 	if len(t.servers) > 0 {
 		found = moveToFront(found, t.servers[0])
 	}

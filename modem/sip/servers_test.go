@@ -95,7 +95,7 @@ func TestHostNameInRoute(t *testing.T) {
 	}
 }
 
-func TestFallbackFromTLSIsReported(t *testing.T) {
+func TestFallbackFromTLS(t *testing.T) {
 	cfg := Config{Server: "127.0.0.1:9", Listen: anyLoopbackPort, NoPing: true}
 	plain := openReal(t, cfg)
 	cfg.Transport, cfg.TLS = TLS, selfSigned(t, "127.0.0.1")
@@ -104,11 +104,28 @@ func TestFallbackFromTLSIsReported(t *testing.T) {
 		`c.test. NAPTR 20 0 "s" "SIP+D2T" "" _sip._tcp.c.test.`,
 		fmt.Sprintf("_sips._tcp.c.test. SRV 1 0 %d a.test.", openReal(t, cfg).Addr().Port()),
 		fmt.Sprintf("_sip._tcp.c.test. SRV 1 0 %d a.test.", plain.Addr().Port()))
-	for transport, want := range map[Transport]bool{"": true, TCP: false} {
-		findings := Diagnose(t.Context(), Config{Server: "c.test", Transport: transport, Listen: anyLoopbackPort, DNS: []netip.AddrPort{dns}})
+	for _, c := range []struct {
+		transport      Transport
+		allow, reached bool
+		failure        string
+	}{
+		{failure: "set the transport to tcp"},
+		{allow: true, reached: true, failure: "not encrypted: the certificate"},
+		{transport: TCP, reached: true},
+	} {
+		trunk, err := open(Config{Server: "c.test", Transport: c.transport, Listen: anyLoopbackPort, DNS: []netip.AddrPort{dns}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer trunk.Close()
+		if c.allow {
+			trunk.AllowDowngrade(true)
+		}
+		findings := trunk.Diagnose(t.Context())
 		last := findings[len(findings)-1]
-		if last.OK == want || strings.Contains(last.Text, "not encrypted: the certificate") != want {
-			t.Errorf("transport %q: %+v", transport, findings)
+		_, err = trunk.findServer(t.Context())
+		if last.OK != (c.failure == "") || !strings.Contains(last.Text, c.failure) || (err == nil) != c.reached {
+			t.Errorf("%+v: %+v, %v", c, findings, err)
 		}
 	}
 }
@@ -121,7 +138,8 @@ func TestWorkingTLSOutlastsItsRecords(t *testing.T) {
 	defer trunk.Close()
 	secure := hop{TLS, carrierAddr}
 	trunk.servers, trunk.tls.expected = []hop{secure}, true
-	for _, want := range []Transport{TLS, UDP} {
+	for i, want := range []Transport{TLS, TLS, UDP} { // while it works, after a failure, and with permission
+		trunk.AllowDowngrade(i == 2)
 		if got, _ := trunk.lookup(t.Context(), true); got[0].transport != want {
 			t.Errorf("got %v, want %s", got, want)
 		}

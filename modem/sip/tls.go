@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // clientTLS returns the configuration for connections to the server. Its certificate must have a
@@ -53,6 +54,32 @@ type tlsUse struct {
 	expected bool  // DNS has named TLS as the first choice
 	failure  error // of the last request over TLS
 	clear    bool  // the last response came without TLS
+
+	mayDowngrade bool  // see Trunk.AllowDowngrade
+	avoided      []hop // the servers without TLS, which are not used otherwise
+}
+
+// AllowDowngrade sets whether the Trunk may use clear text once DNS has named TLS as the first choice.
+// By default it may not.
+func (t *Trunk) AllowDowngrade(allow bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if allow != t.tls.mayDowngrade {
+		t.tls.mayDowngrade, t.resolved = allow, time.Time{}
+	}
+}
+
+// permitted returns those of the servers that may be used, and records the others.
+func (u *tlsUse) permitted(servers []hop) (usable []hop) {
+	u.avoided = nil
+	for _, h := range servers {
+		if h.transport == TLS || !u.expected || u.mayDowngrade {
+			usable = append(usable, h)
+		} else {
+			u.avoided = append(u.avoided, h)
+		}
+	}
+	return usable
 }
 
 // noteTransport records the result of a request to a server.
@@ -87,4 +114,17 @@ func (t *Trunk) checkDowngrade() []Finding {
 		return nil
 	}
 	return []Finding{failed("encryption", fmt.Sprintf("TLS has failed, so SIP is not encrypted: %v; or set the transport", err))}
+}
+
+// checkAvoided returns a failure if TLS has failed, and names a server that the Trunk could use in clear text.
+func (t *Trunk) checkAvoided() []Finding {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.tls.failure == nil || len(t.tls.avoided) == 0 {
+		return nil
+	}
+	other := t.tls.avoided[0]
+	text := fmt.Sprintf("DNS prefers TLS, which has failed; repair it, or set the transport to %s to use %v without encryption",
+		other.transport, other.addr)
+	return []Finding{failed("encryption", text)}
 }

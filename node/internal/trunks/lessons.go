@@ -77,6 +77,7 @@ func (s *Set) syncLessons(ctx context.Context, t Learner) {
 	ctx, cancel := context.WithTimeout(ctx, lessonTimeout)
 	defer cancel()
 	if g, ok := t.(Guarded); ok {
+		s.allowDowngrade(t.Info().Name, g) // a node that has just joined had an empty ledger
 		noteRefused(g, s.Cluster.Name(), t.Lessons())
 	}
 	for _, l := range s.LoadLessons(t) {

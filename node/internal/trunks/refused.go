@@ -36,6 +36,14 @@ type Guarded interface {
 	Strangers() []sip.Stranger
 	Trusts(netip.Addr) bool
 	Downgrade() error
+	AllowDowngrade(bool)
+}
+
+// allowDowngrade lets a trunk fall back from TLS to clear text if it dates from release 0.9, and so may depend on that.
+func (s *Set) allowDowngrade(trunk string, t Guarded) {
+	if older, err := s.Cluster.Ledger().IsOlderTrunk(trunk); err == nil { // the supervisor logs that the ledger is unreadable
+		t.AllowDowngrade(older)
+	}
 }
 
 // noteRefused adds the addresses that a node's trunk has just refused to cache, and removes those that

@@ -225,6 +225,7 @@ func (s *Set) supervise(l dialling.Line) {
 		t.OnOverflow(func(ring modem.Ring) { s.control.Lines.Overflow(l.Name, ring) })
 	}
 	if t, ok := l.Trunk.(Guarded); ok {
+		s.allowDowngrade(l.Trunk.Info().Name, t)
 		s.watchGuard(l.Name, l.Trunk.Info().Name, t)
 	}
 	if t, ok := l.Trunk.(Learner); ok {

@@ -200,6 +200,9 @@ func decodeValue(key string, n *yaml.Node, to any) (err error) {
 		if n.Decode(to) != nil {
 			err = fmt.Errorf("%.80q is neither true nor false", n.Value)
 		}
+	case **bool:
+		*to = new(false)
+		return decodeValue(key, n, *to)
 	default:
 		err = fmt.Errorf("unsupported type %T", to)
 	}
@@ -228,6 +231,11 @@ func encodeValue(field reflect.Value) string {
 		return fmt.Sprint(v)
 	case *string:
 		return strconv.Quote(*cmp.Or(v, new("")))
+	case *bool:
+		if v == nil {
+			return "null"
+		}
+		return strconv.FormatBool(*v)
 	case *literal:
 		if v == nil {
 			return "null"

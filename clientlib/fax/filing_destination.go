@@ -27,7 +27,9 @@ type FilingDestination struct {
 	// braces, and for a folder slashes. {id} is appended if it is missing. The default has all fields, joined by underscores.
 	FileName string `msgpack:"fn,omitempty" json:"file_name,omitempty"`
 	Sidecar  bool   `msgpack:"s,omitempty" json:"sidecar,omitempty"` // a folder also gets a JSON file
-	TLS      bool   `msgpack:"t,omitempty" json:"tls,omitempty"`     // an HL7 receiver is reached over TLS
+	// TLS is whether an HL7 receiver is reached over TLS. If a change omits it, TLS is used, except on loopback and
+	// for a destination that already sends clear text to another machine.
+	TLS *bool `msgpack:"t,omitempty" json:"tls,omitempty"`
 	// CA holds the PEM certificates of a private CA, for a webhook or an HL7 receiver.
 	CA string `msgpack:"ca,omitempty" json:"ca,omitempty"`
 	// Constants are values of every HL7 message, such as "MSH-5=ARCHIVE".
@@ -37,6 +39,9 @@ type FilingDestination struct {
 	// ClientCertificate is the PEM certificate that TLS presents to a webhook or an HL7 receiver; read-only.
 	ClientCertificate string `msgpack:"cc,omitempty" json:"client_certificate,omitempty"`
 }
+
+// UsesTLS reports whether t.TLS is present and true.
+func (t FilingDestination) UsesTLS() bool { return t.TLS != nil && *t.TLS }
 
 // FilingDestinationChange adds or replaces a destination.
 type FilingDestinationChange struct {

@@ -27,7 +27,7 @@ func rejectsClient(ctx context.Context, t fax.FilingDestination, certificates []
 	if err != nil || u.Scheme != "https" {
 		return nil
 	}
-	t.Address, t.TLS = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443")), true
+	t.Address, t.TLS = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "443")), new(true)
 	conn, err := dialReceiver(ctx, t, certificates)
 	if err == nil {
 		conn.Close()
@@ -41,7 +41,7 @@ func rejectsClient(ctx context.Context, t fax.FilingDestination, certificates []
 // dialReceiver connects to the host and port of t. After an error, it has certainly got no message.
 func dialReceiver(ctx context.Context, t fax.FilingDestination, certificates []tls.Certificate) (net.Conn, error) {
 	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: PostTime}, Config: httpout.Trusting(t.CA)}
-	if !t.TLS {
+	if !t.UsesTLS() {
 		return dialer.NetDialer.DialContext(ctx, "tcp", t.Address)
 	}
 	asked := false

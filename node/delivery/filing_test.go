@@ -101,7 +101,7 @@ func TestClientCertificate(t *testing.T) {
 			conn.Close()
 		}
 	}()
-	to, a := fax.FilingDestination{Address: listener.Addr().String(), TLS: true, CA: certificateOf(server)}, unmarked
+	to, a := fax.FilingDestination{Address: listener.Addr().String(), TLS: new(true), CA: certificateOf(server)}, unmarked
 	_, err = sendHL7(t.Context(), a, to, fax.FiledPaper{ID: "1"})
 	if !strings.Contains(fmt.Sprint(err), "demands a client certificate") || errors.As(err, &uncertain{}) {
 		t.Errorf("without a certificate: %v; want the cause, and no doubt", err)
@@ -261,7 +261,7 @@ func TestHL7Receivers(t *testing.T) {
 			to := fax.FilingDestination{
 				Address: "127.0.0.1:" + nextLine(),
 				Fields:  []fax.FilingField{{Name: "Response", HL7: "PID-3"}, {Name: "Name", HL7: "PID-5"}},
-				TLS:     strings.HasSuffix(receiver, "TLS"),
+				TLS:     new(strings.HasSuffix(receiver, "TLS")),
 				CA:      certificate,
 			}
 			for response, want := range verdicts {
@@ -285,7 +285,7 @@ func TestHL7Receivers(t *testing.T) {
 					t.Errorf("%s: the receiver has %q, and the paper is %s (%v); want %q, %s", response, got, verdict(err), err, sent, want)
 				}
 			}
-			to.TLS, to.CA = true, ""
+			to.TLS, to.CA = new(true), ""
 			if strings.HasSuffix(receiver, "TLS") {
 				_, err := sendHL7(t.Context(), unmarked, to, fax.FiledPaper{})
 				if !errors.As(err, &x509.UnknownAuthorityError{}) {

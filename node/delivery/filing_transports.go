@@ -129,6 +129,9 @@ func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.File
 		return ack, Permanent(err)
 	}
 	conn, err := dialReceiver(ctx, t, a.clientCertificates)
+	if err != nil && t.UsesTLS() {
+		err = fmt.Errorf("%w; this destination connects with TLS", err) // a receiver without it hangs up or stays silent
+	}
 	if err != nil {
 		return ack, Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", err)})
 	}

@@ -180,7 +180,7 @@ func (d destinationEditor) settingSection(inputs []input) section {
 		"everybody": checkboxValue(d.Everybody),
 		"file-name": d.FileName,
 		"sidecar":   checkboxValue(d.Sidecar),
-		"tls":       checkboxValue(d.TLS),
+		"tls":       checkboxValue(d.UsesTLS()),
 		"authority": d.CA,
 		"constants": strings.Join(d.Constants, "\n"),
 	})

@@ -86,7 +86,9 @@ func (r *panelRequest) postedDestination(d fax.FilingDestination) fax.FilingDest
 	d.Everybody = r.field("everybody") != ""
 	d.FileName = r.field("file-name")
 	d.Sidecar = r.field("sidecar") != ""
-	d.TLS = r.field("tls") != ""
+	if ticked := r.field("tls") != ""; ticked != d.UsesTLS() { // a box that was never ticked is no choice of clear text
+		d.TLS = &ticked
+	}
 	d.CA = fieldText(r.PostForm, "authority")
 	d.Constants = r.fieldLines("constants")
 	return fax.FilingDestinationChange{FilingDestination: d, Header: r.postedHeader()}

@@ -12,7 +12,7 @@ const maxKeyPair = 12 << 10 // bytes
 
 // addKeyPair gives t the client certificate and the key in keyPair, or those of old if that is nil.
 func (r Rules) addKeyPair(t *ledger.FilingDestination, old ledger.FilingDestination, keyPair *string) error {
-	usesTLS := t.Kind == fax.KindWebhook || t.Kind == fax.KindHL7 && t.TLS
+	usesTLS := t.Kind == fax.KindWebhook || t.Kind == fax.KindHL7 && t.UsesTLS()
 	switch {
 	case keyPair == nil && usesTLS:
 		t.ClientCertificate, t.SealedKeyPair = old.ClientCertificate, old.SealedKeyPair

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"net"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/hl7"
+	"github.com/faxmesh/faxmesh/node/internal/httpout"
 )
 
 // filingTestTime is how long the test of a destination waits for its outcome.
@@ -23,7 +25,29 @@ func (r Rules) FilingDestinations(context.Context) ([]fax.FilingDestination, err
 	if _, err := r.Who(fax.MayAdminister); err != nil {
 		return nil, err
 	}
-	return r.Ledger.FilingDestinations("")
+	all, err := r.Ledger.FilingDestinations("")
+	for i, t := range all {
+		if isRemoteHL7(t) {
+			all[i].TLS = new(t.UsesTLS()) // an export then keeps the choice of clear text
+		}
+	}
+	return all, err
+}
+
+// isRemoteHL7 reports whether t is an HL7 receiver on another machine.
+func isRemoteHL7(t fax.FilingDestination) bool {
+	host, _, _ := net.SplitHostPort(t.Address) // hl7.Check reports the error
+	return t.Kind == fax.KindHL7 && !httpout.IsLoopback(host)
+}
+
+// storedTLS returns the value of fax.FilingDestination.TLS to store when t replaces old, which may be
+// empty. It is never false, because release 0.9 would store that differently.
+func storedTLS(t, old fax.FilingDestination) *bool {
+	wasClear := isRemoteHL7(old) && !old.UsesTLS()
+	if t.UsesTLS() || t.TLS == nil && isRemoteHL7(t) && !wasClear {
+		return new(true)
+	}
+	return nil
 }
 
 // PutFilingDestination adds or replaces a destination. If a webhook gets a new secret, that is returned, and
@@ -38,6 +62,7 @@ func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestination
 		if c.FromOlderClient {
 			keepNewerSettings(&t.FilingDestination, old.FilingDestination)
 		}
+		t.TLS = storedTLS(t.FilingDestination, old.FilingDestination)
 		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.CA))
 		if err == nil {
 			err = cmp.Or(r.checkFilingAddress(ctx, t.FilingDestination, old.FilingDestination), r.addKeyPair(&t, old, c.ClientKeyPair))

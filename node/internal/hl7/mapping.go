@@ -158,7 +158,7 @@ func Check(t, old fax.FilingDestination) error {
 	if host == "" || number == 0 || err != nil {
 		return fax.Errorf(fax.Invalid, "give the HL7 receiver as host and port, such as archive.example.org:2575")
 	}
-	if t.CA != "" && !t.TLS {
+	if t.CA != "" && !t.UsesTLS() {
 		return fax.Errorf(fax.Invalid, "a certificate authority needs TLS; turn that on")
 	}
 	m, err := mappingOf(t, nil)

@@ -32,10 +32,16 @@ func ParseURL(address string) (*url.URL, error) {
 	case u.Scheme != "http":
 		return nil, fax.Errorf(fax.Invalid, "the URL must start with https://, not %.40s", u.Scheme)
 	}
-	if ip, err := netip.ParseAddr(u.Hostname()); err == nil && ip.Unmap().IsLoopback() || strings.EqualFold(u.Hostname(), "localhost") {
+	if IsLoopback(u.Hostname()) {
 		return u, nil
 	}
 	return nil, fax.Errorf(fax.Invalid, "http:// is allowed only for the same machine, as in http://127.0.0.1:8000/; use https://")
+}
+
+// IsLoopback reports whether host is localhost or a loopback address.
+func IsLoopback(host string) bool {
+	ip, err := netip.ParseAddr(host)
+	return err == nil && ip.Unmap().IsLoopback() || strings.EqualFold(host, "localhost")
 }
 
 // Trusting returns a TLS configuration in which the PEM certificates in ca, if any, replace the system's CAs.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -59,7 +60,11 @@ func (a *app) addDestinationFlags(cmd *cobra.Command, d *fax.FilingDestinationCh
 	f.BoolVar(&d.Everybody, "everybody", false, "let every account but a visitor file here")
 	f.StringVar(&d.FileName, "file-name", "", "name of the PDF, with {day}, {date}, {id}, {FIELD} and for a folder / (default: all fields and the ID)")
 	f.BoolVar(&d.Sidecar, "sidecar", false, "folder: also write the fields to a JSON file")
-	f.BoolVar(&d.TLS, "tls", false, "hl7: connect with TLS")
+	f.BoolFunc("tls", "hl7: connect with TLS, the default except on loopback; --tls=false sends papers in clear text", func(text string) error {
+		on, err := strconv.ParseBool(text)
+		d.TLS = &on
+		return err
+	})
 	f.StringArrayVar(&d.Constants, "constant", nil, "hl7: a value of every message, such as MSH-5=ARCHIVE; repeat it to give all of them")
 	f.Func("ca-file", "webhook, hl7: PEM `file` with the certificate of a private CA", readInto(&d.CA))
 	f.Func("client-cert-file", "webhook, hl7: PEM `file` with a client certificate and its private key", func(path string) error {

@@ -23,7 +23,7 @@ func (c *Client) AddAccountWithTemporaryPassword(ctx context.Context, name, pass
 	if err := c.AddAccount(ctx, name, password, rights); err != nil {
 		return err
 	}
-	return c.ResetPassword(ctx, name, password, true, false)
+	return c.ResetPassword(ctx, name, password, true)
 }
 
 // DropAccount removes an account. Its faxes are kept.

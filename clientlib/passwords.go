@@ -80,11 +80,10 @@ func (c *Client) SetPasswordRules(ctx context.Context, r fax.PasswordRules) erro
 	return do(ctx, c, wire.AskSetPasswordRules, &wire.PasswordRules{Rules: r})
 }
 
-// ResetPassword sets another account's password. If mustChange is set, the user has to
-// change the password at the next login. If revokeTokens is set, the account's API tokens
-// are revoked.
-func (c *Client) ResetPassword(ctx context.Context, account, password string, mustChange, revokeTokens bool) error {
-	return do(ctx, c, wire.AskResetPassword, &wire.ResetPassword{Name: account, New: password, Must: mustChange, Tokens: revokeTokens})
+// ResetPassword sets another account's password and revokes its API tokens. If mustChange is
+// set, the user has to change the password at the next login.
+func (c *Client) ResetPassword(ctx context.Context, account, password string, mustChange bool) error {
+	return do(ctx, c, wire.AskResetPassword, &wire.ResetPassword{Name: account, New: password, Must: mustChange, Tokens: true})
 }
 
 // Unlock lifts an account's lockout after failed logins.

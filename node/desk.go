@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
 	"github.com/faxmesh/faxmesh/node/drawing"
 	"github.com/faxmesh/faxmesh/node/header"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/clientconfig"
 	"github.com/faxmesh/faxmesh/node/internal/outbox"
 	"github.com/faxmesh/faxmesh/node/internal/overview"
@@ -126,6 +127,7 @@ func (n *Node) openDesk(cfg Config) error {
 	}
 	n.stopOnClose(n.desk.Close)
 	n.live.subscribe(func(c *Config) { n.desk.SetOIDC(c.OIDC) }, "OIDC")
+	n.conditions.Watch(fax.AlarmSettings, alarm.RequireSubject, n.desk.SignOnFault)
 	rpc.Provide(n.cluster, methodActive, n.desk.Actives)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
 	rpc.Provide(n.cluster, overview.MethodFileRules, n.desk.FileRules)

@@ -111,7 +111,7 @@ func TestYearOfExpiries(t *testing.T) {
 			ca, pair := certificateUntil(t, end)
 			storeSettings(t, admin, "MAIL.SERVER="+smtpAddr, "MAIL.SECURITY=none", "MAIL.FROM=fax@example.com", "MAIL.USER=fax",
 				"MAIL.OAUTHURL="+entra, "MAIL.OAUTHCLIENT=fax", "MAIL.OAUTHSCOPE=mail", "MAIL.OAUTHSECRET="+secret, "MAIL.AUTHORITYPEM="+ca,
-				"OIDC.ISSUER="+entra, "OIDC.CLIENTID=fax", "OIDC.SECRET="+secret, "OIDC.AUTHORITYPEM="+ca,
+				"OIDC.ISSUER="+entra, "OIDC.CLIENTID=fax", "OIDC.REQUIRE=everybody", "OIDC.SECRET="+secret, "OIDC.AUTHORITYPEM="+ca,
 				"OBJECTSTORE.URL="+entra, "OBJECTSTORE.BUCKET=faxes", "OBJECTSTORE.ACCESSKEY=fax",
 				"OBJECTSTORE.SECRET="+secret, "OBJECTSTORE.AUTHORITYPEM="+ca, "DIRECTORY.AUTHORITYPEM="+ca, "WEB.CERTIFICATEPEM="+pair)
 			w.succeeds(admin.EditDestination(ctx, "pager", fax.DestinationEdit{CA: &ca}))
@@ -214,7 +214,7 @@ func TestDailyCheck(t *testing.T) {
 		admin := w.login("north", "admin")
 		storeSettings(t, admin, "MAIL.SERVER="+smtpAddr, "MAIL.SECURITY=none", "MAIL.FROM=fax@example.com", "MAIL.USER=fax",
 			"MAIL.OAUTHURL="+entra, "MAIL.OAUTHCLIENT=fax", "MAIL.OAUTHSCOPE=mail", "MAIL.OAUTHSECRET=first",
-			"OIDC.ISSUER="+entra, "OIDC.CLIENTID=fax", "OIDC.SECRET=first")
+			"OIDC.ISSUER="+entra, "OIDC.CLIENTID=fax", "OIDC.REQUIRE=everybody", "OIDC.SECRET=first")
 		time.Sleep(time.Minute)
 		wantAlarms(t, admin)
 		admin.Close()
@@ -353,7 +353,7 @@ func TestClientIDWarnsOfAccounts(t *testing.T) {
 	issuer := startEntra(t, new(sync.Map)) + "/v2.0"
 	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		ctx, admin, c := t.Context(), w.login("north", "admin"), w.nodes["north"].cluster
-		storeSettings(t, admin, "OIDC.ISSUER="+issuer, "OIDC.CLIENTID=fax")
+		storeSettings(t, admin, "OIDC.ISSUER="+issuer, "OIDC.CLIENTID=fax", "OIDC.REQUIRE=everybody")
 		for _, login := range []string{"jo", "kim"} {
 			w.succeeds(c.Commit(ctx,
 				ledger.PutExternalAccount{Person: fax.External{Source: fax.SourceOIDC, ID: issuer + " " + login, Login: login}}))

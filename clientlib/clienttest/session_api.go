@@ -338,8 +338,8 @@ func (a sessionAPI) SetPasswordRules(ctx context.Context, s fax.Session, r fax.P
 	return a.of(s).SetPasswordRules(ctx, r)
 }
 
-func (a sessionAPI) ResetPassword(ctx context.Context, s fax.Session, name, password string, must, tokens bool) error {
-	return a.of(s).ResetPassword(ctx, name, password, must, tokens)
+func (a sessionAPI) ResetPassword(ctx context.Context, s fax.Session, name, password string, must bool) error {
+	return a.of(s).ResetPassword(ctx, name, password, must)
 }
 
 func (a sessionAPI) Unlock(ctx context.Context, s fax.Session, name string) error {

@@ -122,7 +122,7 @@ var oidcKeys = []Key{
 		Scope:   OfCluster,
 		Live:    true,
 		Help: "CLAIM=VALUE that a person needs to sign on, such as groups=fax-users; " +
-			"empty: everybody whom the provider admits.",
+			"or everybody, to give an account to all whom the provider admits.",
 	},
 	{
 		Section: "OIDC",
@@ -145,16 +145,38 @@ type OIDC struct {
 	NameClaim, GroupsClaim       string
 	MailClaim                    string
 	RequiredClaim, RequiredValue string
+	Everybody                    bool // REQUIRE is RequireEverybody
 	DirectoryAccounts            bool
+}
+
+// RequireEverybody is the value of [OIDC] REQUIRE that gives an account to everybody whom the provider admits.
+const RequireEverybody = "everybody"
+
+// LacksRequire reports whether single sign-on would create accounts, but nobody has chosen for whom.
+func (o OIDC) LacksRequire() bool {
+	return o.Issuer != "" && o.RequiredClaim == "" && !o.Everybody && !o.DirectoryAccounts
 }
 
 // OIDC returns the settings of [OIDC].
 func (v *Values) OIDC() OIDC {
 	text := func(name string) string { return v.Text("OIDC", name) }
-	claim, value, _ := strings.Cut(text("REQUIRE"), "=")
-	return OIDC{Issuer: text("ISSUER"), ClientID: text("CLIENTID"), Label: text("LABEL"), SecretFile: text("SECRETFILE"), Authority: text("AUTHORITY"),
-		Scopes: strings.Fields(text("SCOPES")), NameClaim: text("NAMECLAIM"), GroupsClaim: text("GROUPSCLAIM"), MailClaim: text("MAILCLAIM"),
-		RequiredClaim: strings.TrimSpace(claim), RequiredValue: strings.TrimSpace(value), DirectoryAccounts: strings.EqualFold(text("ACCOUNTS"), "directory")}
+	o := OIDC{
+		Issuer:            text("ISSUER"),
+		ClientID:          text("CLIENTID"),
+		Label:             text("LABEL"),
+		SecretFile:        text("SECRETFILE"),
+		Authority:         text("AUTHORITY"),
+		Scopes:            strings.Fields(text("SCOPES")),
+		NameClaim:         text("NAMECLAIM"),
+		GroupsClaim:       text("GROUPSCLAIM"),
+		MailClaim:         text("MAILCLAIM"),
+		Everybody:         strings.EqualFold(text("REQUIRE"), RequireEverybody),
+		DirectoryAccounts: strings.EqualFold(text("ACCOUNTS"), "directory"),
+	}
+	if claim, value, found := strings.Cut(text("REQUIRE"), "="); found {
+		o.RequiredClaim, o.RequiredValue = strings.TrimSpace(claim), strings.TrimSpace(value)
+	}
+	return o
 }
 
 func (v *Values) checkOIDC() (faults []error) {
@@ -165,8 +187,8 @@ func (v *Values) checkOIDC() (faults []error) {
 	if o.Issuer != "" && o.ClientID == "" {
 		faults = append(faults, v.fault("OIDC", "ISSUER", "needs CLIENTID"))
 	}
-	if v.Text("OIDC", "REQUIRE") != "" && (o.RequiredClaim == "" || o.RequiredValue == "") {
-		faults = append(faults, v.fault("OIDC", "REQUIRE", "must be CLAIM=VALUE, such as groups=fax-users"))
+	if v.Text("OIDC", "REQUIRE") != "" && !o.Everybody && (o.RequiredClaim == "" || o.RequiredValue == "") {
+		faults = append(faults, v.fault("OIDC", "REQUIRE", "must be CLAIM=VALUE, such as groups=fax-users, or everybody"))
 	}
 	return faults
 }

@@ -118,7 +118,7 @@ type ResetPassword struct {
 	Name   string `msgpack:"n"`
 	New    string `msgpack:"p"`
 	Must   bool   `msgpack:"m,omitempty"` // require a password change at the next login
-	Tokens bool   `msgpack:"k,omitempty"` // also revoke the account's API tokens
+	Tokens bool   `msgpack:"k,omitempty"` // release 0.9 revokes the account's API tokens only if this is set
 }
 
 // Check implements Message.

@@ -91,19 +91,28 @@ func (l *Ledger) OpenedBy(id, source string) (a *fax.Account, at fax.Millis, err
 	return a, at, err
 }
 
-// NotSignedOnSince returns the IDs of the enabled people from OpenID Connect who have not signed on
+// LastSignOn is an account from OpenID Connect, with the time of its last sign-on.
+type LastSignOn struct {
+	Account fax.Account
+	At      fax.Millis
+}
+
+// NotSignedOnSince returns the enabled people from OpenID Connect who have not signed on
 // after since. Earlier releases did not record sign-ons; unrecorded stands in for those.
-func (l *Ledger) NotSignedOnSince(since, unrecorded fax.Millis) (ids []string, err error) {
+func (l *Ledger) NotSignedOnSince(since, unrecorded fax.Millis) (absent []LastSignOn, err error) {
 	err = l.view(func(st state) error {
 		d := newDelta(st, 0)
 		err := each(st, inExternal, externalKey(fax.SourceOIDC, ""), func(name string) bool {
 			r := load[accountRecord](d, inAccounts, fax.Fold(name))
-			if r != nil && !r.Account.External.Disabled && r.SignedOn <= since && (r.SignedOn != 0 || max(unrecorded, r.Account.Created) <= since) {
-				ids = append(ids, r.Account.External.ID)
+			if r == nil || r.Account.External.Disabled {
+				return true
+			}
+			if at := cmp.Or(r.SignedOn, max(unrecorded, r.Account.Created)); at <= since {
+				absent = append(absent, LastSignOn{r.Account, at})
 			}
 			return true
 		})
 		return cmp.Or(err, d.fault)
 	})
-	return ids, err
+	return absent, err
 }

@@ -22,8 +22,8 @@ func (a *app) resetPasswordCommand() *cobra.Command {
 		Long: `Replace an administrator's lost password. The server must be running and have a
 quorum. The command needs access to the data directory instead of a login.
 
-The account's sessions end and its failed logins are cleared; its API tokens stay
-valid. The activity record shows the reset with the name of the local user.
+The account's sessions end, its API tokens are revoked, and its failed logins are
+cleared. The activity record shows the reset with the name of the local user.
 
 The password is prompted for, or read with --password-file or --password-stdin.
 Without these and without a terminal, a random password is printed, which must be
@@ -45,6 +45,7 @@ changed at the next login.`,
 				return err
 			}
 			a.printLine("the password of %s was reset", f.admin)
+			fmt.Fprintln(a.Err, "its sessions have ended, and its API tokens are revoked")
 			if generated {
 				a.printLine("temporary password: %s", password)
 				a.Result("password", password)

@@ -9,7 +9,20 @@ import (
 // SignOnMaxAge is how long an account from OpenID Connect stays enabled without a sign-on.
 var SignOnMaxAge = span("sign-on-max-age",
 	"How long an account that is known only through OpenID Connect keeps its access without a new sign-on. It is then disabled until the next one. 0s means no limit.",
-	"0s", 0, 730*24*time.Hour)
+	"90d", 0, 730*24*time.Hour)
+
+// SignOnCutoff returns the time after which an account must have signed on to be enabled at the given
+// time, or 0 if there is no limit yet. The default counts from upgraded, which is
+// ledger.Ledger.UpgradedTo10, because earlier releases had none.
+func SignOnCutoff(stored Stored, upgraded fax.Millis, at time.Time) fax.Millis {
+	maxAge := SignOnMaxAge.In(stored)
+	cutoff := fax.At(at.Add(-maxAge))
+	_, isSet := stored.find(SignOnMaxAge.name)
+	if maxAge == 0 || !isSet && (upgraded == 0 || cutoff < upgraded) {
+		return 0
+	}
+	return cutoff
+}
 
 // SignOnMaxAgeSet returns when SignOnMaxAge was set, or 0 if it has its default.
 func SignOnMaxAgeSet(stored Stored) fax.Millis {

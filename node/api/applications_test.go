@@ -130,7 +130,7 @@ func TestApplicationGainsNoPower(t *testing.T) {
 			c.office.SetRights(ctx, "records", fax.MayAdminister),
 			c.office.SetGroups(ctx, "records", []string{"administrator"}),
 			c.office.SetHelpdesk(ctx, "records", []string{"surgery"}),
-			c.office.ResetPassword(ctx, "records", "a long enough phrase", false, false),
+			c.office.ResetPassword(ctx, "records", "a long enough phrase", false),
 			c.office.PutDepartment(ctx, "surgery", false, supervisor),
 			errorOf(c.office.Offboard(ctx, "clerk", fax.Offboarding{Successor: "records"})),
 			put(c.office, fax.Application{Name: "other", Rights: fax.Administrator}, true),

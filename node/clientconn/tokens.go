@@ -13,7 +13,7 @@ import (
 type Passwords interface {
 	PasswordRules(ctx context.Context) (fax.PasswordRules, error)
 	SetPasswordRules(ctx context.Context, r fax.PasswordRules) error
-	ResetPassword(ctx context.Context, name, password string, must, tokens bool) error
+	ResetPassword(ctx context.Context, name, password string, must bool) error
 	Unlock(ctx context.Context, name string) error
 }
 
@@ -52,7 +52,7 @@ var tokenCommands = []entry{
 		return v.SetPasswordRules(ctx, q.Rules)
 	}),
 	action(wire.AskResetPassword, func(ctx context.Context, v fullVisit, q *wire.ResetPassword) error {
-		return v.ResetPassword(ctx, q.Name, q.New, q.Must, q.Tokens)
+		return v.ResetPassword(ctx, q.Name, q.New, q.Must)
 	}),
 	action(wire.AskRemoveTOTP, removeTOTP),
 	unary(wire.AskPreviewLink, previewLink),

@@ -33,7 +33,7 @@ func TestHelpdeskRefusals(t *testing.T) {
 			"chemist": fax.NotFound, "admin": fax.NotFound, "nobody": fax.NotFound,
 			"clerk": fax.NotAllowed, "both": fax.NotAllowed, "head": fax.NotAllowed, "seer": fax.NotAllowed, "grouped": fax.NotAllowed, "peer": fax.NotAllowed,
 		} {
-			wantKind(t, "reset "+name, v.ResetPassword(ctx, name, "a temporary secret", false, false), want)
+			wantKind(t, "reset "+name, v.ResetPassword(ctx, name, "a temporary secret", false), want)
 			wantKind(t, "block "+name, v.BlockAccount(ctx, name, true), want)
 			wantKind(t, "the deputy of "+name, v.SetDeputyOf(ctx, name, fax.Deputy{}), want)
 			wantKind(t, "unlock "+name, v.Unlock(ctx, name), want)
@@ -67,7 +67,7 @@ func TestHelpdeskManagesItsPeople(t *testing.T) {
 		for _, err := range []error{
 			v.AddPerson(ctx, fax.NewAccount{Name: "new", FullName: "New Nurse", Password: "a temporary secret", Mail: "new@example.org"}),
 			v.SetDeputyOf(ctx, "nurse", fax.Deputy{Account: "new nurse", Until: now() + 1000}),
-			v.ResetPassword(ctx, "nurse", "a temporary secret", false, false),
+			v.ResetPassword(ctx, "nurse", "a temporary secret", false),
 			errorOf(v.Offboard(ctx, "mate", fax.Offboarding{Successor: "head"})),
 		} {
 			if err != nil {

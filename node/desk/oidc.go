@@ -195,6 +195,9 @@ func (d *Desk) accountOfIdentity(ctx context.Context, o *OIDC, who openid.Identi
 	if err := d.completeLink(ctx, who.Login, person); err != nil {
 		return fax.Account{}, err
 	}
+	if d.createsNoAccounts(o) && !d.isLinked(who) {
+		return fax.Account{}, fax.Errorf(fax.NotAllowed, "%.80q has no account; an administrator must set [OIDC] REQUIRE", who.Login)
+	}
 	if err := d.checkNamesake(o, who); err != nil {
 		return fax.Account{}, err
 	}
@@ -203,6 +206,23 @@ func (d *Desk) accountOfIdentity(ctx context.Context, o *OIDC, who openid.Identi
 		err = fax.Errorf(fax.Exists, "%v; your login name is %.80q", err, who.Login)
 	}
 	return a, err
+}
+
+// createsNoAccounts reports whether new people are refused for want of [OIDC] REQUIRE. That starts
+// after the upgrade from release 0.9, which cannot read settings.RequireEverybody.
+func (d *Desk) createsNoAccounts(o *OIDC) bool {
+	return o.LacksRequire() && d.office.Ledger.Supports(ledger.Revision10)
+}
+
+var requireMissing = fax.DeclareMessage("oidc-require-missing",
+	"single sign-on creates no accounts until you set OIDC.REQUIRE to CLAIM=VALUE, or to everybody")
+
+// SignOnFault returns the text of the alarm that asks for [OIDC] REQUIRE, or "".
+func (d *Desk) SignOnFault() string {
+	if rp := d.oidc.Load(); rp == nil || !d.createsNoAccounts(rp.cfg) {
+		return ""
+	}
+	return requireMissing.With().String()
 }
 
 // directoryAccountOf returns the directory account that the person may open.

@@ -37,6 +37,9 @@ func (d *Desk) DiagnoseOIDC(ctx context.Context) (steps, warnings []string, err 
 		}
 	}
 	steps, warnings, err = rp.Diagnose(ctx)
+	if fault := d.SignOnFault(); fault != "" {
+		warnings = append(warnings, fault)
+	}
 	return steps, append(warnings, failed...), err
 }
 

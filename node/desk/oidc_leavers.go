@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -99,9 +100,14 @@ func (d *Desk) signOnChecker() func(context.Context) error {
 	var checked time.Time // start of the last successful check
 	return func(ctx context.Context) error {
 		stored, err := d.office.Ledger.Settings()
+		upgraded, upgradeErr := d.office.Ledger.UpgradedTo10()
+		if err := cmp.Or(err, upgradeErr); err != nil {
+			return err
+		}
 		maxAge, set, begun := agreed.SignOnMaxAge.In(stored), agreed.SignOnMaxAgeSet(stored), time.Now()
-		if err == nil && maxAge > 0 && (!set.Time().Before(checked) || begun.Sub(checked) >= min(maxAge/10, maxExpiryDelay)) {
-			if err = d.expireSignOns(ctx, fax.At(begun.Add(-maxAge)), set); err == nil {
+		cutoff := agreed.SignOnCutoff(stored, upgraded, begun)
+		if cutoff != 0 && (!set.Time().Before(checked) || begun.Sub(checked) >= min(maxAge/10, maxExpiryDelay)) {
+			if err = d.expireSignOns(ctx, cutoff, set); err == nil {
 				checked = begun
 			}
 		}
@@ -112,8 +118,9 @@ func (d *Desk) signOnChecker() func(context.Context) error {
 // expireSignOns disables the accounts from the provider that have not signed on after since. See
 // ledger.Ledger.NotSignedOnSince for unrecorded.
 func (d *Desk) expireSignOns(ctx context.Context, since, unrecorded fax.Millis) error {
-	ids, err := d.office.Ledger.NotSignedOnSince(since, unrecorded)
-	for _, id := range ids {
+	absent, err := d.office.Ledger.NotSignedOnSince(since, unrecorded)
+	for _, last := range absent {
+		id := last.Account.External.ID
 		if err == nil {
 			_, err = d.office.Propose(ctx, ledger.EndAccess{Source: fax.SourceOIDC, ID: id, Since: since, Expired: true, Node: d.office.Node, At: now()})
 		}

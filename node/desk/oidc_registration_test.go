@@ -13,7 +13,7 @@ import (
 func TestNewRegistrationKeepsAccounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := setUp(t)
-		ctx, o := t.Context(), &OIDC{OIDC: settings.OIDC{Issuer: "entra"}}
+		ctx, o := t.Context(), &OIDC{OIDC: settings.OIDC{Issuer: "entra", Everybody: true}}
 		person := func(client, object, login string) openid.Identity {
 			return openid.Identity{ID: "entra " + client + object, Object: object, Login: login + "@example.org"}
 		}

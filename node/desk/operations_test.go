@@ -389,7 +389,7 @@ func (o *fixture) operations() []operation {
 			wire.AskLinkAccount.Name:               func(s fax.Session) error { return d.VisitOf(s).LinkAccount(ctx, fax.AccountLink{Account: "none"}) },
 			wire.AskUnlinkAccount.Name:             func(s fax.Session) error { return d.VisitOf(s).UnlinkAccount(ctx, "none") },
 			wire.AskRemoveTOTP.Name + " of others": func(s fax.Session) error { return d.VisitOf(s).RemoveTOTP(ctx, "other", "") },
-			wire.CmdResetPassword:                  func(s fax.Session) error { return d.VisitOf(s).ResetPassword(ctx, "other", "short", false, false) },
+			wire.CmdResetPassword:                  func(s fax.Session) error { return d.VisitOf(s).ResetPassword(ctx, "other", "short", false) },
 			wire.CmdSetPassword + " of others":     func(s fax.Session) error { return d.VisitOf(s).SetPassword(ctx, "other", "", "short") },
 		}},
 		{"all else under `admin`, `token --account`", o.administration()},

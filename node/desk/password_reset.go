@@ -19,9 +19,9 @@ type PasswordReset struct {
 	LocalUser  string `json:"local_user"`  // operating-system user who makes the request, for the activity record
 }
 
-// ResetAdministrator sets an administrator's password, ends the account's sessions and clears its
-// failed logins. It needs no session: call it only for a process that has proved access to the
-// node's data directory.
+// ResetAdministrator sets an administrator's password, ends the account's sessions, revokes its API
+// tokens and clears its failed logins. It needs no session: call it only for a process that has proved
+// access to the node's data directory.
 func (d *Desk) ResetAdministrator(ctx context.Context, r PasswordReset) error {
 	if _, err := d.office.Freshen(ctx, "password reset"); err != nil {
 		return err
@@ -37,7 +37,15 @@ func (d *Desk) ResetAdministrator(ctx context.Context, r PasswordReset) error {
 	if err != nil {
 		return err
 	}
-	_, err = d.office.Propose(ctx, ledger.SetPassword{Name: a.Name, Hash: hash, Must: r.MustChange, By: "local user " + r.LocalUser, Node: d.office.Node, At: access.Now()})
+	_, err = d.office.Propose(ctx, ledger.SetPassword{
+		Name:   a.Name,
+		Hash:   hash,
+		Must:   r.MustChange,
+		Tokens: true,
+		By:     "local user " + r.LocalUser,
+		Node:   d.office.Node,
+		At:     access.Now(),
+	})
 	if err == nil {
 		d.guesses.Right(a.Name, time.Now())
 	}

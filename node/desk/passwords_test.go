@@ -28,7 +28,7 @@ func TestPasswordRules(t *testing.T) {
 		if err := d.VisitOf(admin).SetPasswordRules(ctx, rules); err != nil {
 			t.Fatal(err)
 		}
-		wantKind(t, "a short one for another", d.VisitOf(admin).ResetPassword(ctx, "clerk", "elevenchars", false, false), fax.Invalid)
+		wantKind(t, "a short one for another", d.VisitOf(admin).ResetPassword(ctx, "clerk", "elevenchars", false), fax.Invalid)
 		clerk = login(t, d, "clerk")
 		wantKind(t, "a short one", d.VisitOf(clerk).SetPassword(ctx, "clerk", password, "elevenchars"), fax.Invalid)
 		wantKind(t, "the same again", d.VisitOf(clerk).SetPassword(ctx, "clerk", password, password), fax.Invalid)
@@ -80,7 +80,7 @@ func TestPasswordRules(t *testing.T) {
 
 		// An administrator resets it.
 		w.must(ledger.SetPassword{Name: "admin", Hash: mustHash(t, password), By: "admin", Node: "north", At: now()})
-		if err := d.VisitOf(login(t, d, "admin")).ResetPassword(ctx, "clerk", "temporary word", true, false); err != nil {
+		if err := d.VisitOf(login(t, d, "admin")).ResetPassword(ctx, "clerk", "temporary word", true); err != nil {
 			t.Fatal(err)
 		}
 		_, err = d.login(ctx, fax.Login{Account: "clerk", Password: "temporary word", Remote: from})
@@ -242,7 +242,7 @@ func TestAPITokens(t *testing.T) {
 		wantKind(t, "a session of a revoked token", asks["jobs"](open), fax.BadLogin)
 		_, err = d.login(ctx, fax.Login{Token: open.Token, Remote: from})
 		wantKind(t, "its session opened again", err, fax.BadLogin)
-		if err := d.VisitOf(admin).ResetPassword(ctx, "admin", password, false, true); err != nil {
+		if err := d.VisitOf(admin).ResetPassword(ctx, "admin", password, false); err != nil {
 			t.Fatal(err)
 		}
 		wantKind(t, "a session of a token voided with the password", asks["rights"](s), fax.BadLogin)
@@ -313,7 +313,7 @@ func TestWeakPasswords(t *testing.T) {
 				return d.VisitOf(admin).AddAccount(ctx, name, password, fax.Individual)
 			},
 			"by an administrator": func(name, password string) error {
-				return d.VisitOf(admin).ResetPassword(ctx, name, password, false, false)
+				return d.VisitOf(admin).ResetPassword(ctx, name, password, false)
 			},
 			"one's own": func(_, fresh string) error { return d.VisitOf(clerk).SetPassword(ctx, "clerk", password, fresh) },
 			"at the login": func(_, fresh string) error {

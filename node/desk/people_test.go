@@ -177,9 +177,9 @@ func TestScriptCannotEscalate(t *testing.T) {
 	for what, err := range map[string]error{
 		"another token":              another,
 		"its own password":           d.VisitOf(script).SetPassword(ctx, "admin", password, "another password"),
-		"its own password, reset":    d.VisitOf(script).ResetPassword(ctx, "admin", "another password", false, false),
+		"its own password, reset":    d.VisitOf(script).ResetPassword(ctx, "admin", "another password", false),
 		"another's password":         d.VisitOf(script).SetPassword(ctx, "clerk", "", "another password"),
-		"another's password, reset":  d.VisitOf(script).ResetPassword(ctx, "clerk", "another password", true, false),
+		"another's password, reset":  d.VisitOf(script).ResetPassword(ctx, "clerk", "another password", true),
 		"an administrator":           d.VisitOf(script).AddAccount(ctx, "boss", password, fax.MayAdminister),
 		"the right to administer":    d.VisitOf(script).SetRights(ctx, "clerk", fax.Administrator),
 		"a group of administrators":  d.VisitOf(script).PutGroup(ctx, fax.Group{Name: "bosses", Rights: fax.MayAdminister}, true),
@@ -189,7 +189,7 @@ func TestScriptCannotEscalate(t *testing.T) {
 		wantKind(t, what, err, fax.NotAllowed)
 	}
 
-	may("a password by a person", d.VisitOf(admin).ResetPassword(ctx, "made", password, false, false))
+	may("a password by a person", d.VisitOf(admin).ResetPassword(ctx, "made", password, false))
 	login(t, d, "made")
 }
 

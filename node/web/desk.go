@@ -49,7 +49,7 @@ type Visit interface {
 	MovePlanRule(ctx context.Context, name string, place int) error
 	DropDialRule(ctx context.Context, prefix string) error
 	Accounts(ctx context.Context) ([]fax.Account, error)
-	ResetPassword(ctx context.Context, name, password string, must, tokens bool) error
+	ResetPassword(ctx context.Context, name, password string, must bool) error
 	Unlock(ctx context.Context, name string) error
 	PutDepartment(ctx context.Context, name string, isNew bool, e fax.DepartmentEdit) error
 	SetPassword(ctx context.Context, name, old, password string) error

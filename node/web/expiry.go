@@ -18,7 +18,7 @@ func (r *request) expiringTokens() []fax.APIToken {
 func (a alarmRow) Form() string {
 	var section string
 	switch a.Kind {
-	case fax.AlarmCertificate:
+	case fax.AlarmCertificate, fax.AlarmSettings:
 		section, _, _ = strings.Cut(a.Subject, ".")
 	case fax.AlarmMail:
 		section = "MAIL"

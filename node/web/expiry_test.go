@@ -52,7 +52,11 @@ func TestFormWarnsOfNewClientID(t *testing.T) {
 	const issuer = "http://127.0.0.1:9/tenant/v2.0"
 	c := newCluster(t)
 	must(c.admin.ChangeSettings(t.Context(),
-		[]fax.SettingEdit{{Name: "OIDC.ISSUER", Value: issuer}, {Name: "OIDC.CLIENTID", Value: "fax"}}))(t)
+		[]fax.SettingEdit{
+			{Name: "OIDC.ISSUER", Value: issuer},
+			{Name: "OIDC.CLIENTID", Value: "fax"},
+			{Name: "OIDC.REQUIRE", Value: "everybody"},
+		}))(t)
 	c.Apply(ledger.PutExternalAccount{Person: fax.External{Source: fax.SourceOIDC, ID: issuer + " 1", Login: "kim"}})
 	if !strings.Contains(c.browser(fax.Administrator).get(signOnTopic.Path).Body.String(), "linked again: kim") {
 		t.Error("the form does not name the account")

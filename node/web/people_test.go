@@ -150,7 +150,7 @@ func personChanges(c *testCluster, joel *desk.Visit) []personChange {
 		{"/admin/person/rights", "name=joel&right=1&right=x&right=4294967295", "/admin/person?name=joel&done=rights", "set-rights joel",
 			func() bool { return c.account("joel").Own == fax.Known }},
 		{"/admin/person/password", "name=joel&password=long+enough", "/admin/person?name=joel&done=password", "set-password joel",
-			func() bool { return admits("joel", "") && hasToken() }},
+			func() bool { return admits("joel", "") && !hasToken() }},
 		{"/admin/person/delete", "name=joel+%26+mina", "/admin/people", "drop-account joel & mina",
 			func() bool { return c.account("joel & mina").Name == "" }},
 		{"/admin/person/lock", "name=joel", "/admin/person?name=joel&done=lock", "set-password joel",

@@ -158,7 +158,7 @@ func (r *request) setRights(name string) error {
 }
 
 func (r *request) newPassword(name string) error {
-	return r.visit.ResetPassword(r.Context(), name, r.PostFormValue("password"), r.PostForm.Has("must"), r.PostForm.Has("tokens"))
+	return r.visit.ResetPassword(r.Context(), name, r.PostFormValue("password"), r.PostForm.Has("must"))
 }
 
 // lock locks an account by setting a random password, which ends its sessions and revokes its
@@ -169,7 +169,7 @@ func (r *request) lock(name string) error {
 		return fax.Errorf(fax.Invalid, "you cannot lock your own account; ask another administrator")
 	}
 	random := rand.Text() + rand.Text() + rand.Text() // long enough for any password policy
-	return r.visit.ResetPassword(r.Context(), name, random, true, true)
+	return r.visit.ResetPassword(r.Context(), name, random, true)
 }
 
 func (r *request) unlock(name string) error {

@@ -105,6 +105,7 @@ var signOnTopic = topic{
 		{"CLIENTID", msg("Client ID"), ""},
 		{"SECRET", msg("Client secret"), ""},
 		{"SECRETEXPIRES", msg("Expiry date"), msg("Such as 2030-12-31.")},
+		{"REQUIRE", msg("Who gets an account"), msg("A claim and its value, such as groups=fax-users. The word everybody admits all whom the provider admits.")},
 		{"LABEL", msg("Text of the sign-in button"), ""},
 	},
 	Test: fax.TestOIDC,

@@ -105,7 +105,7 @@ func TestLiveOpenIDConnect(t *testing.T) {
 	l.startProvider(t, "http://"+l.ip+"/sign-on/callback")
 	_, issuer, _ := strings.Cut(l.env[0], "=")
 	admin(1, "no identity provider", "test oidc")
-	admin(0, "", "setting set OIDC.ISSUER="+issuer+" OIDC.CLIENTID=faxmesh OIDC.SECRET=mistyped --from-file OIDC.AUTHORITYPEM=provider.pem")
+	admin(0, "", "setting set OIDC.ISSUER="+issuer+" OIDC.CLIENTID=faxmesh OIDC.REQUIRE=everybody OIDC.SECRET=mistyped --from-file OIDC.AUTHORITYPEM=provider.pem")
 	admin(1, "token request", "test oidc")
 	admin(0, "", "setting set --from-file OIDC.SECRET=oidc.secret")
 	admin(0, "did not reject the client", "test oidc")

@@ -58,7 +58,7 @@ func (c *clinic) tryHelpdesk(h *host, r *rand.Rand) {
 		err = u.AddPerson(ctx, fax.NewAccount{Name: fmt.Sprint("new", r.Int()), Password: admin.password(), Rights: rights, Departments: []string{unit}})
 		allowed = rights == fax.MaySend && unit == "surgery"
 	case 1, 2:
-		allowed, err = managed, u.ResetPassword(ctx, name, admin.password(), false, false)
+		allowed, err = managed, u.ResetPassword(ctx, name, admin.password(), false)
 	case 3:
 		allowed, err = managed, u.BlockAccount(ctx, name)
 	case 4, 5, 6:

@@ -27,10 +27,10 @@ func (p People) SetPasswordRules(ctx context.Context, r fax.PasswordRules) error
 	})
 }
 
-// ResetPassword sets an account's password and notifies its person. mustChange makes the user
-// change it at the next login. revokeTokens also revokes the account's API tokens. For a helpdesk
-// both are always true, so that it keeps no way into the account.
-func (p People) ResetPassword(ctx context.Context, name, password string, mustChange, revokeTokens bool) error {
+// ResetPassword sets an account's password, revokes its API tokens and notifies its person. mustChange
+// makes the user change it at the next login. For a helpdesk that is always true, so that it keeps no way
+// into the account.
+func (p People) ResetPassword(ctx context.Context, name, password string, mustChange bool) error {
 	m, err := p.managerOf(ctx, name)
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func (p People) ResetPassword(ctx context.Context, name, password string, mustCh
 	if err != nil {
 		return err
 	}
-	_, err = p.Propose(ctx, ledger.SetPassword{Name: naming.Composed(name), Hash: hash, Must: mustChange || m.isHelpdesk(), Tokens: revokeTokens || m.isHelpdesk(),
+	_, err = p.Propose(ctx, ledger.SetPassword{Name: naming.Composed(name), Hash: hash, Must: mustChange || m.isHelpdesk(), Tokens: true,
 		Notify: true, By: m.By(), Node: p.Node, At: access.Now()})
 	return err
 }

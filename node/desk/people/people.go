@@ -85,8 +85,8 @@ func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
 }
 
 // SetPassword changes the caller's password, which needs the old one, or lets an
-// administrator set another account's. All sessions of the account end, including the
-// calling one.
+// administrator set another account's, which revokes its API tokens. All sessions of the
+// account end, including the calling one.
 func (p People) SetPassword(ctx context.Context, name, old, password string) error {
 	if _, err := p.Freshen(ctx, "password change"); err != nil {
 		return err
@@ -108,7 +108,15 @@ func (p People) SetPassword(ctx context.Context, name, old, password string) err
 	if err != nil {
 		return err
 	}
-	_, err = p.Propose(ctx, ledger.SetPassword{Name: name, Hash: hash, Notify: !own, By: a.By(), Node: p.Node, At: access.Now()})
+	_, err = p.Propose(ctx, ledger.SetPassword{
+		Name:   name,
+		Hash:   hash,
+		Tokens: !own,
+		Notify: !own,
+		By:     a.By(),
+		Node:   p.Node,
+		At:     access.Now(),
+	})
 	return err
 }
 

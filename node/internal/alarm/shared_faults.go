@@ -72,11 +72,14 @@ const mailRecovery = 10 * time.Minute
 // isLogin reports whether a fault, which nodes exchange as text, is a failed login at a mail server.
 func isLogin(text string) bool { return strings.Contains(text, mailconn.ErrLogin.Error()) }
 
+// RequireSubject is the subject of the alarm that asks who may get an account by single sign-on.
+const RequireSubject = "OIDC.REQUIRE"
+
 // Cause returns a key that the reports of one fault have in common at all nodes, or "" for a fault
 // that is not shared in this way. For settings that fail, it is their TestSubject.
 func Cause(source fax.AlarmSource, text string) string {
 	switch {
-	case source.Kind == fax.AlarmCertificate:
+	case source.Kind == fax.AlarmCertificate, source.Kind == fax.AlarmSettings && source.Subject == RequireSubject:
 		return text
 	case source.Kind == fax.AlarmMail && isLogin(text):
 		return TestSubject(fax.TestMail)

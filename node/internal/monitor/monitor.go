@@ -289,7 +289,7 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	refusing, refusingErr := l.RefusingDestinations()
 	bridges, bridgesErr := l.Bridges()
 	alarms, alarmsErr := l.Alarms()
-	expiring, expiryErr := expiryFaults(l, now)
+	expiring, expiryErr := expiryFaults(l, settings, now)
 	leavers, err := leaverFaults(l)
 	if err := cmp.Or(dueErr, queuesErr, listErr, refusingErr, bridgesErr, alarmsErr, expiryErr, err); err != nil {
 		return err
@@ -306,8 +306,8 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	return nil
 }
 
-// expiryFaults returns the faults of the API tokens, and of the CAs of webhooks, filing destinations and lookups.
-func expiryFaults(l *ledger.Ledger, now time.Time) ([]alarm.Condition, error) {
+// expiryFaults returns the faults of the API tokens and sign-ons, and of the CAs of webhooks, filing destinations and lookups.
+func expiryFaults(l *ledger.Ledger, settings agreed.Stored, now time.Time) ([]alarm.Condition, error) {
 	var all []expiry.Credential
 	hooks, hooksErr := l.Destinations()
 	for _, d := range hooks {
@@ -327,7 +327,8 @@ func expiryFaults(l *ledger.Ledger, now time.Time) ([]alarm.Condition, error) {
 			all = append(all, expiry.Token(t, now))
 		}
 	}
-	return alarm.ExpiryFaults(expiry.Warnings(all, "", now)), cmp.Or(hooksErr, targetsErr, lookupsErr, err)
+	signOns, signOnsErr := signOnFaults(l, settings, now)
+	return append(alarm.ExpiryFaults(expiry.Warnings(all, "", now)), signOns...), cmp.Or(hooksErr, targetsErr, lookupsErr, signOnsErr, err)
 }
 
 // leaverFaults returns the faults of the rules, routes, webhooks and absences that outlast an account or

@@ -93,6 +93,9 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 	p.clearExpiries()
 	p.sealSecrets()
 	p.storePorts(machines)
+	if err := p.checkSignOn(machines[p.before.Scope.Node]); err != nil {
+		return none, fax.InField(oidcRequire, err)
+	}
 	return p.finish(machines)
 }
 

@@ -239,11 +239,11 @@ list replaces the earlier one; "" takes the right away.`,
 
 func (a *app) accountPassword() *cobra.Command {
 	var source cli.PasswordSource
-	var must, tokens bool
+	var must bool
 	cmd := &cobra.Command{
 		Use:     "passwd ACCOUNT",
 		Short:   "Reset an account's password",
-		Long:    "Reset an account's password and end its sessions. Its API tokens stay valid\nunless --revoke-tokens is given.",
+		Long:    "Reset an account's password, end its sessions and revoke its API tokens.",
 		Example: "  faxmesh admin account passwd records --must-change --password-stdin < temporary",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -252,17 +252,18 @@ func (a *app) accountPassword() *cobra.Command {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				if err := c.ResetPassword(cmd.Context(), args[0], password, must, tokens); err != nil {
+				if err := c.ResetPassword(cmd.Context(), args[0], password, must); err != nil {
 					return err
 				}
 				fmt.Fprintf(a.Out, "account %s has a new password\n", args[0])
+				fmt.Fprintln(a.Err, "its sessions have ended, and its API tokens are revoked")
 				return nil
 			})
 		},
 	}
 	source.Flags(cmd)
 	cmd.Flags().BoolVar(&must, "must-change", false, "require a password change at the next login")
-	cmd.Flags().BoolVar(&tokens, "revoke-tokens", false, "also revoke the account's API tokens")
+	cmd.Flags().Bool("revoke-tokens", false, "has no effect: a reset always revokes them")
 	return cmd
 }
 

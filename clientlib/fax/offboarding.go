@@ -5,7 +5,18 @@ import (
 	"slices"
 )
 
-// ReferenceKind is a kind of object that refers to an account.
+// ObjectKind is a kind of object whose removal follows the references to it.
+type ObjectKind string
+
+// The kinds of object.
+const (
+	ObjectAccount     ObjectKind = "account"
+	ObjectDepartment  ObjectKind = "department"
+	ObjectSite        ObjectKind = "site"
+	ObjectDestination ObjectKind = "destination" // for filing
+)
+
+// ReferenceKind is a kind of object that refers to an account, or to another ObjectKind.
 type ReferenceKind string
 
 // The kinds of reference.
@@ -23,6 +34,19 @@ const (
 	// RefDeputies lists the people whose deputy the account is. It has no disposal, and is not among
 	// ReferenceKinds: each of them needs a deputy who is chosen for them.
 	RefDeputies ReferenceKind = "deputies"
+	// RefUnstaffed lists the departments in which only the account works. See Offboarding.Join.
+	RefUnstaffed ReferenceKind = "unstaffed"
+)
+
+// The kinds of reference that only a removal lists.
+const (
+	RefMembers      ReferenceKind = "members"      // the members of a department
+	RefManagers     ReferenceKind = "managers"     // helpdesks that manage a department, and applications that send for it
+	RefDestinations ReferenceKind = "destinations" // destinations for filing
+	RefDeliveries   ReferenceKind = "deliveries"   // pending papers and prints, by fax
+	RefCovers       ReferenceKind = "covers"       // cover pages
+	RefSettings     ReferenceKind = "settings"     // stored settings
+	RefBlockers     ReferenceKind = "blockers"     // the servers and rules that prevent the removal of a site
 )
 
 // ReferenceKinds returns all kinds of reference, in display order.
@@ -53,6 +77,8 @@ type Offboarding struct {
 	End       []ReferenceKind `msgpack:"e,omitempty" json:"end,omitempty"`       // kinds that end although there is a successor
 	Keep      []ReferenceKind `msgpack:"k,omitempty" json:"keep,omitempty"`      // kinds that stay as they are
 	DryRun    bool            `msgpack:"d,omitempty" json:"dry_run,omitempty"`   // check the request, and change nothing
+	// Join adds the successor to the departments in which only the account works.
+	Join bool `msgpack:"j,omitempty" json:"join,omitempty" needs:"joining successors"`
 }
 
 // Check validates the successor's name and the kinds.
@@ -67,6 +93,9 @@ func (o Offboarding) Check() error {
 		case kind == RefTokens && i >= len(o.End):
 			return Errorf(Invalid, "tokens cannot be kept, because a blocked account has none")
 		}
+	}
+	if o.Successor == "" && o.Join {
+		return Errorf(Invalid, "name the successor who joins the departments")
 	}
 	if o.Successor == "" {
 		return nil
@@ -91,15 +120,16 @@ const (
 	MaxReferenceDetail  = 1200 // bytes
 )
 
-// ReferenceList holds the references of one kind to an account.
+// ReferenceList holds the references of one kind to an object.
 type ReferenceList struct {
-	// Kind is received, scheduled, routes, rules, webhooks, departments, books, tokens, mail or deputies.
+	// Kind is received, scheduled, routes, rules, webhooks, departments, books, tokens, mail, deputies, unstaffed,
+	// members, managers, destinations, deliveries, covers or settings.
 	Kind  ReferenceKind `msgpack:"k" json:"kind"`
 	Count int           `msgpack:"c" json:"count"` // the number of references
 	Items []Reference   `msgpack:"i" json:"items"` // the first 50 of them
 }
 
-// Reference is an object that refers to an account.
+// Reference is an object that refers to another.
 type Reference struct {
 	Name   string `msgpack:"n" json:"name"`                       // a fax ID, called number, name or address
 	Detail string `msgpack:"d,omitempty" json:"detail,omitempty"` // such as a rule's actions or a webhook's URL

@@ -38,6 +38,7 @@ func (c BlockAccount) apply(d *delta) (*fax.Job, error) {
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: r.Account.Name})
 	if !c.Blocked {
 		d.resumeCover(r.owner(), stamp{c.By, c.Node, c.At})
+		return nil, d.releaseRuleMail(stamp{c.By, c.Node, c.At})
 	}
 	return nil, nil
 }

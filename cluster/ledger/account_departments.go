@@ -240,7 +240,12 @@ func (c DropDepartment) apply(d *delta) (*fax.Job, error) {
 		d.delete(inMembers, memberKey(m.Account, r.Department.Name))
 		d.left(r, m.Account, stamp{c.By, c.Node, c.At})
 	}
-	d.removeFromRules("", r.Department.Name)
+	d.removeFromRules("", r.Department.Name, stamp{c.By, c.Node, c.At})
+	if d.usesRevision10() {
+		if err := d.forgetDepartment(r, stamp{c.By, c.Node, c.At}); err != nil {
+			return nil, err
+		}
+	}
 	for _, t := range all[webhookRecord](d, inWebhooks) {
 		if t.Department != "" && t.DepBorn == r.Born {
 			if _, err := (DropDestination{Name: t.Name, By: c.By, Node: c.Node, At: c.At}).apply(d); err != nil {

@@ -86,6 +86,8 @@ func (l *leaver) references(kind fax.ReferenceKind) []reference {
 		return l.tokens()
 	case fax.RefDeputies:
 		return l.deputations()
+	case fax.RefUnstaffed:
+		return l.unstaffed()
 	}
 	return l.mailAddresses()
 }
@@ -97,6 +99,13 @@ func (c Offboard) apply(d *delta) (*fax.Job, error) {
 	l := d.leaver(c)
 	if err := l.findSuccessor(); err != nil {
 		return nil, err
+	}
+	if c.Plan.Join { // first, so that the successor can take over the departments' pending faxes
+		for _, ref := range l.unstaffed() {
+			if err := ref.dispose(l.successor); err != nil {
+				return nil, err
+			}
+		}
 	}
 	var summary []string
 	for _, kind := range fax.ReferenceKinds() {
@@ -138,7 +147,7 @@ func (c Offboard) apply(d *delta) (*fax.Job, error) {
 	if len(summary) > 0 {
 		l.record("offboard", l.Name, strings.Join(summary, "; "))
 	}
-	return nil, nil
+	return nil, d.releaseRuleMail(l.stamp())
 }
 
 // CheckOffboard returns the error with which c would fail now.
@@ -189,17 +198,7 @@ func (l *Ledger) References(account string) (lists []fax.ReferenceList, err erro
 	}
 	err = l.view(func(st state) error {
 		d := newDelta(st, 0)
-		x := d.leaver(Offboard{Name: account})
-		for _, kind := range append(fax.ReferenceKinds(), fax.RefDeputies) {
-			found := x.references(kind)
-			list := fax.ReferenceList{Kind: kind, Count: len(found)}
-			for _, ref := range found[:min(len(found), fax.MaxReferencesListed)] {
-				ref.Detail = clip(ref.Detail, fax.MaxReferenceDetail)
-				list.Items = append(list.Items, ref.Reference)
-			}
-			lists = append(lists, list)
-		}
-		lists = slices.DeleteFunc(lists, func(list fax.ReferenceList) bool { return list.Count == 0 })
+		lists = d.leaver(Offboard{Name: account}).list()
 		if len(lists) == 0 {
 			_, missing := d.account(account)
 			return cmp.Or(d.fault, missing)
@@ -207,4 +206,13 @@ func (l *Ledger) References(account string) (lists []fax.ReferenceList, err erro
 		return d.fault
 	})
 	return lists, err
+}
+
+func (l *leaver) list() (found dependents) {
+	for _, kind := range append(fax.ReferenceKinds(), fax.RefDeputies, fax.RefUnstaffed) {
+		for _, ref := range l.references(kind) {
+			found.add(kind, ref.Reference)
+		}
+	}
+	return found
 }

@@ -145,6 +145,9 @@ func (l *leaver) transferJob(id string, to *accountRecord) error {
 	for _, j := range l.d.wholeFax(j) {
 		l.d.setOwner(j, to.owner())
 		l.record("assign", j.ID, "to "+to.Account.Name)
+		if l.d.usesRevision10() {
+			l.d.releaseJob(j, l.stamp())
+		}
 	}
 	if j, err = l.d.job(id); err == nil && j.State == fax.Held {
 		l.d.notifyOwner(j, fax.EventHeld, l.Node, j.Reason)

@@ -57,9 +57,9 @@ func (l *leaver) rules() (found []reference) {
 }
 
 // rewriteRule puts to in the leaver's place in a rule, or removes the actions that depend on the
-// leaver if to is nil. A rule without any action left is removed, so that later rules apply.
+// leaver if to is nil. A rule without any action left may be removed; see isSpent.
 func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *accountRecord) error {
-	address := l.d.receivingAddress(to)
+	address, wasPersonal := l.d.receivingAddress(to), r.IsPersonal()
 	if to != nil && address == "" && slices.ContainsFunc(r.Mail, isAddress) {
 		return fax.Errorf(fax.Conflict, "the rule %s mails faxes to the leaver, and %s has no mail address; set one, or end or keep the kind rules", r.Name, to.name())
 	}
@@ -79,7 +79,7 @@ func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *a
 	case to == nil:
 		r.Mail, r.Forward = nil, nil
 	default:
-		r.Author = to.owner()
+		r.Author, r.Exempt = to.owner(), false
 		if r.ForwardAs == "" && len(r.Forward) > 0 { // the account was removed
 			if err := l.checkSuccessor(to, fax.MaySend, fax.RefRules); err != nil {
 				return err
@@ -91,7 +91,7 @@ func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *a
 	if len(r.Forward) == 0 {
 		r.ForwardAs = ""
 	}
-	if len(r.Accounts)+len(r.Departments)+len(r.Mail)+len(r.Printers)+len(r.Folders)+len(r.Forward) == 0 && !r.ToSender {
+	if l.d.isSpent(r, wasPersonal) {
 		_, err := DropRoutingRule{Name: r.Name, By: l.By, Node: l.Node, At: l.At}.apply(l.d)
 		return err
 	}
@@ -182,6 +182,25 @@ func (l *leaver) deputations() (found []reference) {
 		if l.is(r.Who.Deputy) && !l.d.attendance().absent(r.Who.For) {
 			found = append(found, reference{Reference: fax.Reference{Name: r.Who.For.Name}})
 		}
+	}
+	return found
+}
+
+// unstaffed returns the departments in which nobody but the leaver works. Disposing of one adds the successor to it.
+func (l *leaver) unstaffed() (found []reference) {
+	if l.account == nil || l.account.Account.Program {
+		return nil
+	}
+	stays := func(m departmentMember) bool { return !l.is(m.Account) && l.d.attendance().staffs(m) }
+	for _, r := range l.d.departmentsOf(l.account.owner()) {
+		if slices.ContainsFunc(r.People, stays) {
+			continue
+		}
+		found = append(found, reference{fax.Reference{Name: r.Department.Name}, func(to *accountRecord) error {
+			edit := fax.DepartmentEdit{Members: []string{to.name()}}
+			_, err := PutDepartment{Name: r.Department.Name, Edit: edit, By: l.By, Node: l.Node, At: l.At}.apply(l.d)
+			return err
+		}})
 	}
 	return found
 }

@@ -75,12 +75,12 @@ func TestOffboard(t *testing.T) {
 		rules         []string
 		later         fax.State
 	}{
-		"to a successor": {fax.Offboarding{Successor: "SUE"}, "", everything + " mail: sue@example.org", "rules: names unrelated departments: ward",
+		"to a successor": {fax.Offboarding{Successor: "SUE"}, "", everything + " mail: sue@example.org", "rules: names unrelated departments: ward unstaffed: ward",
 			[]string{"assign to tom, sue; mail a link to sue@example.org", "mail to home@example.net; forward as sue to 99", "assign to tom"}, fax.Queued},
-		"without one": {fax.Offboarding{}, "", "routes: 302 mail: sue@example.org", "received: shared rules: names unrelated departments: ward",
+		"without one": {fax.Offboarding{}, "", "routes: 302 mail: sue@example.org", "received: shared rules: names unrelated departments: ward unstaffed: ward",
 			[]string{"assign to tom", "assign to tom"}, fax.Cancelled},
 		"by kind": {fax.Offboarding{Successor: "tom", End: []fax.ReferenceKind{fax.RefWebhooks, fax.RefRules}, Keep: []fax.ReferenceKind{fax.RefScheduled, fax.RefBooks}},
-			pending + " books: clinics", "routes: 302 mail: sue@example.org", "received: alone shared routes: 301 302 rules: names unrelated departments: ward",
+			pending + " books: clinics", "routes: 302 mail: sue@example.org", "received: alone shared routes: 301 302 rules: names unrelated departments: ward unstaffed: ward",
 			[]string{"assign to tom", "assign to tom"}, fax.Held},
 	} {
 		t.Run(name, func(t *testing.T) {

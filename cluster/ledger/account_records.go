@@ -173,7 +173,11 @@ func (c DropAccount) apply(d *delta) (*fax.Job, error) {
 	}
 	if c.Hold {
 		d.holdJobsOf(r, ownerRemoved, c.By, c.Node, c.At)
-		if r.Account.Disabled() {
+		if d.usesRevision10() {
+			if err := d.endRulesAndAddresses(r, stamp{c.By, c.Node, c.At}); err != nil {
+				return nil, err
+			}
+		} else if r.Account.Disabled() {
 			d.removeAddressesFromRules(r)
 		}
 	}
@@ -193,7 +197,7 @@ func (d *delta) dropLogin(r *accountRecord, s stamp, detail string) {
 	name := r.Account.Name
 	// A leftover route would deliver faxes to the next account with this name.
 	d.removeFromRoutes(name)
-	d.removeFromRules(name, "")
+	d.removeFromRules(name, "", s)
 	d.removeFromBooks(name)
 	for _, s := range d.seats(name) {
 		d.dropSeat(s)

@@ -7,7 +7,7 @@ import (
 )
 
 // PutSetting changes a cluster-wide setting. The ledger interprets only TOTPGroupsSetting,
-// MailGroupsSetting and ActivityRetentionSetting.
+// MailGroupsSetting, SignOnDepartmentsSetting and ActivityRetentionSetting.
 type PutSetting struct {
 	Setting fax.ClusterSetting `msgpack:"s"` // only Name, Value, By and At are stored
 	// Default deletes the value, which restores the default.

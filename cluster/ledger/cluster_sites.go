@@ -37,7 +37,8 @@ type (
 		Node string     `msgpack:"d"`
 		At   fax.Millis `msgpack:"t"`
 	}
-	// DropSite deletes a site that has no nodes, settings or rules, and frees its names.
+	// DropSite deletes a site that has no nodes, settings or rules, and frees its names. The faxes that only
+	// this site can dial are held, because their numbers would mean something else at a later site of that name.
 	DropSite struct {
 		Site string     `msgpack:"s"`
 		By   string     `msgpack:"b"`
@@ -99,11 +100,24 @@ func (c DropSite) apply(d *delta) (*fax.Job, error) {
 	if len(s.Nodes)+s.Settings+s.Rules > 0 {
 		return nil, fax.Errorf(fax.Conflict, "the site %s is in use; first remove its servers, and its rules in the dial plan and the locked settings", s.Name)
 	}
+	for _, old := range d.jobsAtSite(cmp.Or(s.ID, c.Site)) {
+		if j := *old; j.State == fax.Queued && d.usesRevision10() {
+			j.State, j.Reason, j.Updated = fax.Held, "held, because its number is local to a site that was removed", max(c.At, old.Updated)
+			d.storeJob(old, &j)
+			d.record(stamp{c.By, c.Node, c.At}.entry("hold", j.ID, j.Reason))
+			d.notifyOwner(&j, fax.EventHeld, c.Node, j.Reason)
+		}
+	}
 	if d.has(inSites, fax.Fold(s.ID)) {
 		d.delete(inSites, fax.Fold(s.ID))
 		d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "drop-site", Object: s.Name})
 	}
 	return nil, nil
+}
+
+// jobsAtSite returns the pending jobs whose numbers only the given site can dial.
+func (d *delta) jobsAtSite(id string) []*jobRecord {
+	return filter(d.pendingJobsOf(owner{}), func(j *jobRecord) bool { return j.Site != "" && fax.Fold(j.Site) == fax.Fold(id) })
 }
 
 func (d *delta) sites() fax.Sites {

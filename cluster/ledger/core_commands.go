@@ -46,7 +46,7 @@ type (
 	// DropAccount deletes an account and its events and removes it from routes and
 	// departments. Its faxes and activity entries remain, but do not belong to a later
 	// account with the same name. The last administrator cannot be deleted. With Hold, its
-	// pending faxes are held.
+	// pending faxes are held, and rules are rewritten as by an Offboard without a successor.
 	DropAccount struct {
 		Name string     `msgpack:"n"`
 		By   string     `msgpack:"b"`

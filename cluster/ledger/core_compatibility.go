@@ -283,6 +283,8 @@ func neededFor(c Command) int {
 		need(Revision8, len(c.Record.Proof.Claims) > 0)
 	case PutCoverPage:
 		need(Revision5, c.Page.Footer != "")
+	case Offboard:
+		need(Revision10, c.Plan.Join)
 	case DropAccount:
 		need(Revision4, c.Hold)
 	case DropNode:

@@ -18,6 +18,7 @@ func (c FinishUpgrade) apply(d *delta) (*fax.Job, error) {
 		d.put(inMeta, keyUpgraded10, []byte(number64(uint64(c.At))))
 		d.noteOlderTrunks()
 		d.migrateObserverMail(c.Node, c.At)
+		d.noteInheritedRules()
 	}
 	return nil, nil
 }

@@ -130,6 +130,9 @@ func (c AcknowledgeAlarm) apply(d *delta) (*fax.Job, error) {
 		a.Acknowledged, a.AcknowledgedBy = c.At, clip(c.By, fax.MaxName)
 		d.store(inAlarms, alarmKey(a), a)
 		d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "acknowledge-alarm", Object: a.ID, Detail: clip(a.Text, maxDetail)})
+		if a.AlarmSource == UnconfirmedAddressesAlarm {
+			d.confirmAddresses()
+		}
 	}
 	return nil, nil
 }

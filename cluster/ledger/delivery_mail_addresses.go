@@ -85,11 +85,47 @@ func (d *delta) removeAddressesFromRules(leaver *accountRecord) {
 	}
 }
 
-// LeaversAddress reports whether a mail address belongs to a disabled account and to no enabled one.
+// removedAddressKey returns the key, in the meta bucket, that marks the address of a removed account.
+func removedAddressKey(address string) string {
+	return "left\x00" + derivedID(strings.ToLower(address))
+}
+
+// endRulesAndAddresses rewrites the rules of an account that is being removed, and marks its addresses. The marks
+// stop the mail that is queued already, or that a cut-off site routes by the former rules.
+func (d *delta) endRulesAndAddresses(r *accountRecord, s stamp) error {
+	for _, ref := range d.leaver(Offboard{Name: r.name(), By: s.by, Node: s.node, At: s.at}).rules() {
+		if err := ref.dispose(nil); err != nil {
+			return err
+		}
+	}
+	for _, address := range d.ownAddresses(r) {
+		d.mark(inMeta, removedAddressKey(address))
+	}
+	return nil
+}
+
+// readmitAddresses lets addresses get mail again, because an administrator has chosen them since their account was removed.
+func (d *delta) readmitAddresses(addresses ...string) {
+	for _, address := range addresses {
+		if key := removedAddressKey(address); d.has(inMeta, key) {
+			d.delete(inMeta, key)
+		}
+	}
+}
+
+// RemovedAddress reports whether a mail address was that of a removed account, and is nobody's now.
+func (l *Ledger) RemovedAddress(address string) (bool, error) {
+	return query(l.view, func(d *delta) bool {
+		return d.has(inMeta, removedAddressKey(address)) && len(d.accountsWith(address)) == 0
+	})
+}
+
+// LeaversAddress reports whether a mail address belongs to a disabled or removed account, and to no enabled one.
 func (l *Ledger) LeaversAddress(address string) (left bool, err error) {
 	err = inspect(l.view, func(d *delta) {
 		accounts := d.accountsWith(address)
-		left = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(r *accountRecord) bool { return !r.Account.Disabled() })
+		known := len(accounts) > 0 || d.has(inMeta, removedAddressKey(address))
+		left = known && !slices.ContainsFunc(accounts, func(r *accountRecord) bool { return !r.Account.Disabled() })
 	})
 	return left, err
 }

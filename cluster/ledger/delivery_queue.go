@@ -170,7 +170,9 @@ func (d *delta) queueDelivery(e fax.Delivery) {
 // enqueueReceived queues a received fax for its targets.
 func (d *delta) enqueueReceived(f *receivedRecord, targets []fax.Target) {
 	for _, t := range targets {
-		if f.Fax.Pages > 0 || !t.NeedsPages() {
+		if t.Kind == fax.KindMail && d.ruleSuspended(t.Rule) {
+			d.suspendMail(t, f.event(fax.EventReceived, f.Node, f.At))
+		} else if f.Fax.Pages > 0 || !t.NeedsPages() {
 			d.enqueue(t, f.event(fax.EventReceived, f.Node, f.At))
 		}
 	}
@@ -246,6 +248,25 @@ func (d *delta) deliveriesAbout(faxID string) (found []*storedDelivery) {
 		}
 	}
 	return found
+}
+
+// deliveriesWhere returns the deliveries in the lanes with a prefix whose target matches.
+func (d *delta) deliveriesWhere(in bucket, lanes string, matches func(fax.Target) bool) (found []*storedDelivery) {
+	for _, key := range d.keys(in, lanes) {
+		if s := d.deliveryAt(in, key); s != nil && matches(s.Target) {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+func (d *delta) cancelDeliveries(deliveries []*storedDelivery, s stamp) error {
+	for _, one := range deliveries {
+		if _, err := (CancelDelivery{ID: one.ID, By: s.by, Node: s.node, At: s.at}).apply(d); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // dropDeliveries deletes the deliveries of a fax, except its events for webhooks.

@@ -13,7 +13,7 @@
 // core_* is the state machine itself: applying and encoding commands, commandTable, the buckets
 // (core_delta), deduplication, change logs, snapshots and the file format. It also has the rules
 // between releases (core_compatibility, core_upgrade, core_frozen_errors), and the basic command
-// types and queries of all families (core_commands, core_queries).
+// types and queries of all families (core_commands, core_queries, core_dependents).
 //
 // cluster_* describes the installation: members, join tokens, key rotation, sites and branches,
 // settings and policy, SIP trunks and the proofs of lines, and the steps after a restore.

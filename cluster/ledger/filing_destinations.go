@@ -62,6 +62,7 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 		r.Users = append(r.Users, department.owner())
 	}
 	d.store(inFilingDestinations, fax.Fold(r.Name), r)
+	d.readmitAddresses(r.Address)
 	detail := r.Kind + " " + r.Webhook().Address
 	if !r.Everybody {
 		detail += ofDepartments(namesOfDepartments(departments))
@@ -90,14 +91,12 @@ func (c DropFilingDestination) apply(d *delta) (*fax.Job, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, key := range d.keys(inDeliveries, nodeLanes) {
-		s := d.deliveryAt(inDeliveries, key)
-		if s == nil || s.Target != filingTarget(r.Name) {
-			continue
-		}
-		if _, err := (CancelDelivery{ID: s.ID, By: c.By, Node: c.Node, At: c.At}).apply(d); err != nil {
-			return nil, err
-		}
+	papers := d.deliveriesWhere(inDeliveries, nodeLanes, r.isTarget)
+	if d.usesRevision10() { // a returned paper must not be repeated to a later destination of this name
+		papers = append(papers, d.deliveriesWhere(inDelivered, returnedLane, r.isTarget)...)
+	}
+	if err := d.cancelDeliveries(papers, stamp{c.By, c.Node, c.At}); err != nil {
+		return nil, err
 	}
 	d.delete(inFilingDestinations, fax.Fold(r.Name))
 	d.record(stamp{c.By, c.Node, c.At}.entry("remove-destination", r.Name, ""))
@@ -105,6 +104,8 @@ func (c DropFilingDestination) apply(d *delta) (*fax.Job, error) {
 }
 
 func filingTarget(name string) fax.Target { return fax.Target{Kind: fax.KindFiling, Address: name} }
+
+func (r *filingDestinationRecord) isTarget(t fax.Target) bool { return t == filingTarget(r.Name) }
 
 func (d *delta) filingDestination(name string) (*filingDestinationRecord, error) {
 	r := load[filingDestinationRecord](d, inFilingDestinations, fax.Fold(name))

@@ -61,6 +61,17 @@ func (d *delta) holdJobsOf(r *accountRecord, why departure, by, node string, at 
 	}
 }
 
+// releaseJob undoes holdJobsOf for a job that a successor has taken over. Any other reason keeps the job held.
+func (d *delta) releaseJob(old *jobRecord, s stamp) {
+	j := *old
+	j.HoldNext = ""
+	if j.State == fax.Held && j.Doubt == "" && (j.Reason == ownerBlocked.reason() || j.Reason == ownerRemoved.reason()) {
+		j.State, j.Reason, j.Updated = fax.Queued, "", max(s.at, old.Updated)
+		d.record(s.entry("resume", j.ID, ""))
+	}
+	d.storeJob(old, &j)
+}
+
 // authorDeparture returns the reason to hold the jobs that the author of a merged command submitted
 // at an island, or "".
 func (d *delta) authorDeparture() departure {

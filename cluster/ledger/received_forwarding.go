@@ -101,6 +101,8 @@ func (d *delta) submitForward(f *receivedRecord, w fax.Forward, node string, at 
 	j.Trail = append(j.Trail[:min(len(j.Trail), maxHops)], w.Number)
 	if j.Reason != "" {
 		j.State, j.Reason = fax.Held, j.Reason+" It may be in a loop. Resume it to send it, or cancel it."
+	} else if d.ruleSuspended(w.Rule) {
+		j.State, j.Reason = fax.Held, "The account that saved the forwarding rule is disabled. Resume this fax to send it, or cancel it."
 	}
 	d.storeJob(queued, &j)
 	if j.State == fax.Held {

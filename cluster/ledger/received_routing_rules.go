@@ -42,6 +42,11 @@ type (
 type routingRecord struct {
 	fax.RoutingRule `msgpack:",inline"`
 	Author          owner `msgpack:"au"` // the account that last saved the rule
+
+	// The upgrade to Revision10 sets these fields, and saving the rule clears them. See noteInheritedRules.
+
+	Unconfirmed []string `msgpack:"uc,omitempty"` // those of Mail that belonged to no account
+	Exempt      bool     `msgpack:"ex,omitempty"` // the author had left already; see ruleSuspended
 }
 
 // keyRuleOrder is the key, in the meta bucket, of a ruleOrder.
@@ -122,10 +127,11 @@ func (c PutRoutingRule) apply(d *delta) (*fax.Job, error) {
 	}
 	r.Place = 0
 	author, _, _ := strings.Cut(c.By, "/") // without the name of an API token
-	d.store(inRouting, key, routingRecord{r, d.owner(author)})
+	d.store(inRouting, key, routingRecord{RoutingRule: r, Author: d.owner(author)})
+	d.readmitAddresses(r.Mail...)
 	detail := r.Conditions() + ": " + r.Actions()
 	d.record(stamp{c.By, c.Node, c.At}.entry("set-routing-rule", r.Name, detail), d.accountsNamed(r.Accounts...)...)
-	return nil, nil
+	return nil, d.releaseRuleMail(stamp{c.By, c.Node, c.At})
 }
 
 // resolveRuleNames checks that the accounts, departments and nodes in r exist, and replaces the
@@ -181,20 +187,24 @@ func (c MoveRoutingRule) apply(d *delta) (*fax.Job, error) {
 }
 
 func (c DropRoutingRule) apply(d *delta) (*fax.Job, error) {
-	key := fax.Fold(c.Name)
-	if !d.has(inRouting, key) {
+	if !d.has(inRouting, fax.Fold(c.Name)) {
 		return nil, errNoRoutingRule(c.Name)
 	}
+	d.dropRule(c.Name, stamp{c.By, c.Node, c.At})
+	return nil, nil
+}
+
+func (d *delta) dropRule(name string, s stamp) {
+	key := fax.Fold(name)
 	d.delete(inRouting, key)
 	d.store(inMeta, keyRuleOrder, ruleOrder{slices.DeleteFunc(d.ruleOrder(), func(k string) bool { return k == key })})
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "drop-routing-rule", Object: c.Name})
-	return nil, nil
+	d.record(s.entry("drop-routing-rule", name, ""))
 }
 
 // removeFromRules removes a deleted account or department from all routing rules, so that a
 // later one with the same name gets no faxes by them. Exactly one of the names is set, in its
 // stored spelling.
-func (d *delta) removeFromRules(account, department string) {
+func (d *delta) removeFromRules(account, department string, s stamp) {
 	c := d.state.cursor(inRouting)
 	for key, value := c.Seek(nil); key != nil; key, value = c.Next() {
 		if !bytes.Contains(value, []byte(account+department)) { // avoids decoding every rule
@@ -204,11 +214,32 @@ func (d *delta) removeFromRules(account, department string) {
 		if r == nil {
 			continue
 		}
+		wasPersonal, hadActions := r.IsPersonal(), r.hasActions()
 		r.Accounts = slices.DeleteFunc(r.Accounts, func(name string) bool { return name == account })
 		r.Departments = slices.DeleteFunc(r.Departments, func(name string) bool { return name == department })
 		if r.ForwardAs == account {
 			r.ForwardAs = ""
 		}
 		d.store(inRouting, string(key), *r)
+		if d.usesRevision10() && hadActions && d.isSpent(*r, wasPersonal) {
+			d.dropRule(r.Name, s)
+		}
 	}
+}
+
+func (r routingRecord) hasActions() bool {
+	return len(r.Accounts)+len(r.Departments)+len(r.Mail)+len(r.Printers)+len(r.Folders)+len(r.Forward) > 0 || r.ToSender
+}
+
+// isSpent reports whether a rule that has lost an action must be removed. A rule without actions stays if it
+// keeps its faxes from a later rule that would file them as junk, or send them out of the cluster.
+func (d *delta) isSpent(r routingRecord, wasPersonal bool) bool {
+	if r.hasActions() || r.Continue || wasPersonal || !d.usesRevision10() {
+		return !r.hasActions()
+	}
+	order := d.ruleOrder()
+	return !slices.ContainsFunc(order[slices.Index(order, fax.Fold(r.Name))+1:], func(key string) bool {
+		later := orZero(load[routingRecord](d, inRouting, key))
+		return later.Junk || len(later.Mail)+len(later.Printers)+len(later.Folders)+len(later.Forward) > 0
+	})
 }

@@ -14,7 +14,7 @@ var SignOnGroups = mapping("sign-on-groups",
 	"Groups that people from the directory or identity provider get, such as: Fax Users = individual; Fax Admins = administrator. * stands for everybody.",
 	"* = individual", false)
 
-// SignOnDepartments maps an identity provider's groups to departments.
+// SignOnDepartments maps an identity provider's groups to departments. The ledger takes a removed department out of it.
 var SignOnDepartments = mapping("sign-on-departments",
 	"Departments that people from the directory or identity provider join, such as: Ward 3 = wards; Ward Leads = wards:supervisor.",
 	"", true)

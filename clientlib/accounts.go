@@ -96,9 +96,10 @@ func (c *Client) EditDepartment(ctx context.Context, name string, edit fax.Depar
 	return do(ctx, c, wire.AskPutDepartment, &wire.PutDepartment{Name: name, Edit: edit})
 }
 
-// DropDepartment removes a department. Its faxes are kept.
-func (c *Client) DropDepartment(ctx context.Context, name string) error {
-	return do(ctx, c, wire.AskDropDepartment, &wire.DepartmentByName{Name: name})
+// DropDepartment removes a department. Its faxes are kept. The open ones go to the department successor,
+// or become unassigned if that is "".
+func (c *Client) DropDepartment(ctx context.Context, name, successor string) error {
+	return do(ctx, c, wire.AskDropDepartment, &wire.DropDepartment{Name: name, Successor: successor})
 }
 
 // Sessions lists all active sessions.

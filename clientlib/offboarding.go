@@ -30,3 +30,9 @@ func (c *Client) Offboard(ctx context.Context, account string, plan fax.Offboard
 	a, err := ask(ctx, c, wire.AskOffboard, &wire.Offboard{Name: account, Plan: plan})
 	return a.Lists, err
 }
+
+// Dependents lists, by kind, what the removal of an object affects.
+func (c *Client) Dependents(ctx context.Context, kind fax.ObjectKind, name string) ([]fax.ReferenceList, error) {
+	a, err := ask(ctx, c, wire.AskDependents, &wire.Object{Kind: kind, Name: name})
+	return a.Lists, err
+}

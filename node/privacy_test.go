@@ -336,7 +336,7 @@ func (w *ward) targets(r route) []string {
 		values["{id}"] = values["{name}"]
 	case r.method == "GET" && !strings.Contains(r.pattern, "{id}"): // one at a time, because the API refuses unknown parameters
 		queries = append(queries, "?search="+patient, "?words="+patient, "?all=1", "?department=psychiatry", "?name=clerk", "?who=clerk",
-			"?by=label", "?by=label:Name", "?draft=draft-1")
+			"?by=label", "?by=label:Name", "?draft=draft-1", "?kind=account&name=clerk", "?kind=department&name=psychiatry")
 		queries = append(queries, combine([]string{"?id=", "?fax=", "?original="}, w.faxes[2:5], concat)...)
 	}
 	paths := []string{r.base + r.pattern}

@@ -307,7 +307,7 @@ func (a sessionAPI) PutDepartment(ctx context.Context, s fax.Session, name strin
 }
 
 func (a sessionAPI) DropDepartment(ctx context.Context, s fax.Session, name string) error {
-	return a.of(s).DropDepartment(ctx, name)
+	return a.of(s).DropDepartment(ctx, name, "")
 }
 
 func (a sessionAPI) AssignTo(ctx context.Context, s fax.Session, id string, accounts, departments []string) error {

@@ -18,7 +18,7 @@ type Cluster interface {
 	Departments(context.Context) ([]fax.Department, error)
 	AddDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error
 	EditDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error
-	DropDepartment(ctx context.Context, name string) error
+	DropDepartment(ctx context.Context, name, successor string) error
 	RoutingRules(context.Context) ([]fax.RoutingRule, error)
 	PutRoutingRule(context.Context, fax.RoutingRule) error
 	MoveRoutingRule(ctx context.Context, name string, place int) error
@@ -127,7 +127,7 @@ var sections = []*section{
 			is.Members = slices.Concat(is.Members, is.Supervisors)
 			return c.EditDepartment(ctx, d.Name, is.EditTo(d))
 		},
-		drop: func(ctx context.Context, c Cluster, d fax.Department) error { return c.DropDepartment(ctx, d.Name) },
+		drop: func(ctx context.Context, c Cluster, d fax.Department) error { return c.DropDepartment(ctx, d.Name, "") },
 	}),
 	define(section{name: "rules", required: []string{"name"}, filters: []string{"lines", "called", "callers", "stations", "subaddresses", "codes", "texts"},
 		omit: []string{"place"}, move: Cluster.MoveRoutingRule}, kind[fax.RoutingRule]{

@@ -1,6 +1,10 @@
 package wire
 
-import "github.com/faxmesh/faxmesh/clientlib/fax"
+import (
+	"cmp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
 
 // Commands that manage departments.
 var (
@@ -8,7 +12,7 @@ var (
 		Who{Scopes: fax.ScopeStatus | fax.ScopeAdmin})
 	AskPutDepartment = retryIf(once[PutDepartment, Done](CmdPutDepartment, administrators),
 		func(q *PutDepartment) bool { return !q.New })
-	AskDropDepartment = once[DepartmentByName, Done](CmdDropDepartment, administrators)
+	AskDropDepartment = once[DropDepartment, Done](CmdDropDepartment, administrators)
 )
 
 // MaxLine is the maximum length of a NODE/LINE name, in bytes.
@@ -53,13 +57,18 @@ func (p *PutDepartment) Check() error {
 	return fax.CheckName("department", p.Name)
 }
 
-// DepartmentByName names the department that a command applies to.
-type DepartmentByName struct {
-	Name string `msgpack:"n"`
+// DropDepartment removes a department.
+type DropDepartment struct {
+	Name      string `msgpack:"n"`
+	Successor string `msgpack:"s,omitempty" needs:"successors of departments"` // the department that gets the open faxes
 }
 
 // Check implements Message.
-func (b *DepartmentByName) Check() error { return fax.CheckName("department", b.Name) }
+func (m *DropDepartment) Check() error {
+	var f validator
+	f.text("the successor", m.Successor, fax.MaxName)
+	return cmp.Or(fax.CheckName("department", m.Name), f.err)
+}
 
 // DepartmentList is one batch of departments.
 type DepartmentList struct {

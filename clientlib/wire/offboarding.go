@@ -12,7 +12,22 @@ var (
 	AskUnblockAccount = safe[ByName, Done]("unblock-account", Who{Rights: fax.MayAdminister})
 	AskReferences     = safe[ByName, References]("account-references", administrators)
 	AskOffboard       = once[Offboard, References]("offboard", administrators)
+	AskDependents     = safe[Object, References]("dependents", administrators)
 )
+
+// Object names an account, department, site or destination.
+type Object struct {
+	Kind fax.ObjectKind `msgpack:"k"`
+	Name string         `msgpack:"n"`
+}
+
+// Check implements Message.
+func (m *Object) Check() error {
+	var f validator
+	f.text("the kind", string(m.Kind), fax.MaxName)
+	f.text("the name", m.Name, fax.MaxName)
+	return f.err
+}
 
 // Offboard asks to block an account and to hand over or end the references to it.
 type Offboard struct {
@@ -31,7 +46,7 @@ func (m *Offboard) Check() error {
 	return f.err
 }
 
-// References lists what refers to an account, by kind.
+// References lists what refers to an object, by kind.
 type References struct {
 	Lists []fax.ReferenceList `msgpack:"l"`
 }

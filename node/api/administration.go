@@ -187,7 +187,8 @@ var adminOperations = []operation{
 		Method: http.MethodDelete,
 		Path:   "/accounts/{name}",
 		ID:     "deleteAccount",
-		Says:   "Delete an account. Its faxes are kept, and the pending ones are put on hold.",
+		Says: "Delete an account. Its faxes are kept, and the pending ones are put on hold. " +
+			"The operation listAccountDependents shows what it affects.",
 		handle: noContent(func(c *call) error {
 			return c.visit.DropAccount(c.Context(), c.PathValue("name"))
 		}),
@@ -270,9 +271,10 @@ var adminOperations = []operation{
 		Method: http.MethodDelete,
 		Path:   "/departments/{name}",
 		ID:     "deleteDepartment",
-		Says:   "Delete a department. Its faxes are kept.",
+		Says:   "Delete a department. Its faxes are kept. The operation listDepartmentDependents shows what it affects.",
+		Query:  []parameter{{"successor", "the department that gets the open faxes (default: none); needs the scope \"assign\""}},
 		handle: noContent(func(c *call) error {
-			return c.visit.DropDepartment(c.Context(), c.PathValue("name"))
+			return c.visit.DropDepartment(c.Context(), c.PathValue("name"), c.query("successor"))
 		}),
 	},
 	{

@@ -152,7 +152,7 @@ type Accounts interface {
 	SetGroups(ctx context.Context, account string, groups []string) error
 	Departments(ctx context.Context) ([]fax.Department, error)
 	SetDepartment(ctx context.Context, name string, want fax.Department) error
-	DropDepartment(ctx context.Context, name string) error
+	DropDepartment(ctx context.Context, name, successor string) error
 	Sessions(ctx context.Context) ([]fax.Online, error)
 	EndSessions(ctx context.Context, who, reason string) (int, error)
 	Tell(ctx context.Context, to []string, all bool, text string) (int, error)

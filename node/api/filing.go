@@ -94,7 +94,7 @@ var filingOperations = []operation{
 	},
 	{
 		Method: http.MethodDelete, Path: "/destinations/{name}", ID: "deleteDestination",
-		Says:   "Delete a destination. Its pending papers return to their teams.",
+		Says:   "Delete a destination. Its pending papers return to their teams. The operation listDestinationDependents shows them.",
 		handle: noContent(func(c *call) error { return c.visit.DropFilingDestination(c.Context(), c.PathValue("name")) }),
 	},
 	{

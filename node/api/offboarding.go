@@ -6,7 +6,24 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+// dependentsOperation returns the operation that lists what the deletion of an object affects.
+func dependentsOperation(kind fax.ObjectKind, id string) operation {
+	return operation{
+		Method: http.MethodGet,
+		Path:   "/" + string(kind) + "s/{name}/dependents",
+		ID:     id,
+		Says:   "List what the deletion of the " + string(kind) + " would affect.",
+		Answer: Page[fax.ReferenceList]{},
+		handle: fullList(func(c *call) ([]fax.ReferenceList, error) {
+			return c.visit.Dependents(c.Context(), kind, c.PathValue("name"))
+		}),
+	}
+}
+
 var offboardingOperations = []operation{
+	dependentsOperation(fax.ObjectAccount, "listAccountDependents"),
+	dependentsOperation(fax.ObjectDepartment, "listDepartmentDependents"),
+	dependentsOperation(fax.ObjectDestination, "listDestinationDependents"),
 	{
 		Method: http.MethodPost,
 		Path:   "/accounts/{name}/block",

@@ -41,7 +41,7 @@ type Departments interface {
 	// users.
 	Departments(ctx context.Context) ([]fax.Department, error)
 	PutDepartment(ctx context.Context, name string, isNew bool, e fax.DepartmentEdit) error
-	DropDepartment(ctx context.Context, name string) error
+	DropDepartment(ctx context.Context, name, successor string) error
 }
 
 // accountCommands are the commands for accounts, groups and departments.
@@ -80,8 +80,8 @@ var accountCommands = []entry{
 	action(wire.AskPutDepartment, func(ctx context.Context, v fullVisit, q *wire.PutDepartment) error {
 		return v.PutDepartment(ctx, q.Name, q.New, q.Edit)
 	}),
-	action(wire.AskDropDepartment, func(ctx context.Context, v fullVisit, q *wire.DepartmentByName) error {
-		return v.DropDepartment(ctx, q.Name)
+	action(wire.AskDropDepartment, func(ctx context.Context, v fullVisit, q *wire.DropDepartment) error {
+		return v.DropDepartment(ctx, q.Name, q.Successor)
 	}),
 }
 

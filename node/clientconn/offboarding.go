@@ -21,3 +21,8 @@ func offboard(ctx context.Context, v fullVisit, q *wire.Offboard) (a wire.Refere
 	a.Lists, err = v.Offboard(ctx, q.Name, q.Plan)
 	return a, err
 }
+
+func dependents(ctx context.Context, v fullVisit, q *wire.Object) (a wire.References, err error) {
+	a.Lists, err = v.Dependents(ctx, q.Kind, q.Name)
+	return a, err
+}

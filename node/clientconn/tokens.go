@@ -62,6 +62,7 @@ var tokenCommands = []entry{
 	action(wire.AskUnblockAccount, blockAccount(false)),
 	unary(wire.AskReferences, references),
 	unary(wire.AskOffboard, offboard),
+	unary(wire.AskDependents, dependents),
 	action(wire.AskUnlock, func(ctx context.Context, v fullVisit, q *wire.ByName) error { return v.Unlock(ctx, q.Name) }),
 	unary(wire.AskNewAPIToken, func(ctx context.Context, v fullVisit, q *wire.NewAPIToken) (a wire.Token, err error) {
 		a.Token, err = v.NewAPIToken(ctx, fax.APIToken{Name: q.Name, Scopes: q.Scopes, Expires: q.Expires})

@@ -29,7 +29,7 @@ func TestGroupRights(t *testing.T) {
 		"add department": func(s fax.Session) error {
 			return d.VisitOf(s).PutDepartment(ctx, "x", true, fax.DepartmentEdit{Supervisors: []string{"clerk"}})
 		},
-		"remove department": func(s fax.Session) error { return d.VisitOf(s).DropDepartment(ctx, "x") },
+		"remove department": func(s fax.Session) error { return d.VisitOf(s).DropDepartment(ctx, "x", "") },
 	} {
 		wantKind(t, what, do(clerk), fax.NotAllowed)
 	}

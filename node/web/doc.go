@@ -19,7 +19,7 @@
 //   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, intents, reply*,
 //     fill, signature, titles, holders, found, views, retention_hold, filing*, excerpt.
 //   - Address books: book*.
-//   - People: people*, person, person_form, groups, offboarding, panel_people.
+//   - People: people*, person, person_form, groups, offboarding, removal, panel_people.
 //   - Administration: admin*, overview, setup, join, panel*, setting_*, policy_labels, trunk_cards, dial_plan,
 //     routes, routing_rules, cover_pages, deliveries, webhooks, alarm_mail.
 //   - Records: activity*, disclosures, reports.

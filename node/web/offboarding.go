@@ -24,6 +24,15 @@ var referenceTexts = map[fax.ReferenceKind]struct{ heading, end string }{
 	fax.RefTokens:      {msg("API tokens and printer address"), msg("Remove them")},
 	fax.RefDeputies:    {heading: msg("People who need another deputy")},
 	fax.RefMail:        {msg("Mail addresses#offboarding"), msg("Remove them")},
+
+	fax.RefUnstaffed:    {heading: msg("Departments in which nobody else works")},
+	fax.RefMembers:      {heading: msg("Members")},
+	fax.RefManagers:     {heading: msg("Helpdesks and applications")},
+	fax.RefDestinations: {heading: msg("Destinations")},
+	fax.RefDeliveries:   {heading: msg("Pending deliveries")},
+	fax.RefCovers:       {heading: msg("Cover pages")},
+	fax.RefSettings:     {heading: msg("Settings")},
+	fax.RefBlockers:     {heading: msg("Servers, dial plan rules and locked settings to remove first")},
 }
 
 // offboardingPage is the data of the page that lists what refers to an account.
@@ -33,6 +42,7 @@ type offboardingPage struct {
 	Accounts               []option // possible successors
 	Sections               []referenceSection
 	Done                   bool
+	MayJoin, Join          bool // see fax.Offboarding.Join
 }
 
 type referenceSection struct {
@@ -70,14 +80,11 @@ func (r *request) renderOffboarding(code int, p offboardingPage) error {
 		return err
 	}
 	p.FullName, p.Accounts = r.fullName(p.Name), r.accountOptions()
+	p.MayJoin, p.Join = r.session().Rights.Has(fax.MayAdminister), r.PostFormValue("join") != ""
 	for _, list := range lists {
-		texts := referenceTexts[list.Kind]
-		s := referenceSection{ReferenceList: list, Heading: r.T(texts.heading), More: list.Count - len(list.Items)}
-		for _, item := range list.Items {
-			s.Rows = append(s.Rows, r.referenceRow(list.Kind, item))
-		}
+		texts, s := referenceTexts[list.Kind], r.referenceSection(list)
 		personal := func(item fax.Reference) bool { return item.Departments == "" }
-		if list.Kind == fax.RefDeputies || list.Kind == fax.RefReceived && s.More == 0 && !slices.ContainsFunc(list.Items, personal) {
+		if texts.end == "" || list.Kind == fax.RefReceived && s.More == 0 && !slices.ContainsFunc(list.Items, personal) {
 			p.Sections = append(p.Sections, s) // there is nothing to choose
 			continue
 		}
@@ -94,12 +101,20 @@ func (r *request) renderOffboarding(code int, p offboardingPage) error {
 	return r.render(code, "offboarding", r.T("Offboard %s", p.Name), "/admin/people", p)
 }
 
+func (r *request) referenceSection(list fax.ReferenceList) referenceSection {
+	s := referenceSection{ReferenceList: list, Heading: r.T(referenceTexts[list.Kind].heading), More: list.Count - len(list.Items)}
+	for _, item := range list.Items {
+		s.Rows = append(s.Rows, r.referenceRow(list.Kind, item))
+	}
+	return s
+}
+
 func (r *request) referenceRow(kind fax.ReferenceKind, item fax.Reference) tableRow {
 	row := tableRow{Cells: []string{item.Name}, Note: item.Detail}
 	switch kind {
-	case fax.RefDeputies:
+	case fax.RefDeputies, fax.RefMembers:
 		row.Cells[0], row.Link = r.fullName(item.Name), personAddress(item.Name)
-	case fax.RefReceived, fax.RefScheduled:
+	case fax.RefReceived, fax.RefScheduled, fax.RefDeliveries:
 		row.Cells[0], row.Link = fmt.Sprintf("%s (%.8s)", r.faxName(item.Name), item.Name), "/fax/"+item.Name
 	}
 	switch {
@@ -114,6 +129,7 @@ func (r *request) referenceRow(kind fax.ReferenceKind, item fax.Reference) table
 
 func (r *request) offboard() (err error) {
 	name, plan := r.PostFormValue("name"), fax.Offboarding{Successor: strings.TrimSpace(r.PostFormValue("successor"))}
+	plan.Join = r.PostFormValue("join") != ""
 	for _, kind := range fax.ReferenceKinds() {
 		switch choice := fax.Disposal(r.PostFormValue(string(kind))); {
 		case choice == fax.DisposalEnd, kind == fax.RefTokens:

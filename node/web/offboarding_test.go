@@ -48,7 +48,7 @@ func TestOffboardingPage(t *testing.T) {
 	}
 	form.Set("successor", " sue ")
 	w := b.post("/admin/person/offboard", form)
-	got, want := fmt.Sprint(plans), "[{sue [webhooks tokens] [scheduled routes rules departments books mail] false}]"
+	got, want := fmt.Sprint(plans), "[{sue [webhooks tokens] [scheduled routes rules departments books mail] false false}]"
 	if w.Code != http.StatusSeeOther || got != want {
 		t.Errorf("%d, %s; want %s", w.Code, got, want)
 	}

@@ -74,6 +74,7 @@ type tableRow struct {
 	Cells  []string
 	Note   string     // shown below the first cell
 	Link   string     // target of the first cell
+	Remove string     // see removalAddress
 	Edit   url.Values // fills the section's form when the user chooses to edit the row
 	Button *button
 	Other  *button // shown after Button

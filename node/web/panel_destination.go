@@ -79,7 +79,12 @@ func (d destinationEditor) fieldSection(r *panelRequest) section {
 				"optional": checkboxValue(f.Optional),
 				"hl7":      f.HL7,
 			}),
-			Button: &button{Label: msg("Remove"), Action: "remove-field", Values: url.Values{"field": {f.Name}}},
+			Button: &button{
+				Label:   msg("Remove"),
+				Action:  "remove-field",
+				Values:  url.Values{"field": {f.Name}},
+				Warning: msg("New papers will no longer have this field."),
+			},
 		}
 		if f.Optional {
 			row.Note += " " + r.T("May be left empty")

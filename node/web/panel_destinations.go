@@ -34,14 +34,9 @@ func (r *panelRequest) destinationList() ([]section, error) {
 			users = r.T("Everybody but visitors")
 		}
 		list.Rows = append(list.Rows, tableRow{
-			Cells: []string{d.Name, r.deliveryOption(d.Kind).Text, d.Address, users},
-			Link:  destinationPath + url.PathEscape(d.Name),
-			Button: &button{
-				Label:   msg("Remove"),
-				Action:  "remove",
-				Values:  url.Values{"name": {d.Name}},
-				Warning: msg("Papers that are not yet delivered return to their teams."),
-			},
+			Cells:  []string{d.Name, r.deliveryOption(d.Kind).Text, d.Address, users},
+			Link:   destinationPath + url.PathEscape(d.Name),
+			Remove: removalAddress(fax.ObjectDestination, d.Name),
 		})
 	}
 	kinds := input{Name: "kind", Label: msg("Kind"), Type: "select"}

@@ -70,15 +70,10 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 		names = append(names, option{site.Name, name})
 		if len(site.Servers) == 0 {
 			vacant.Rows = append(vacant.Rows, tableRow{
-				Cells: []string{name},
-				Note:  r.T(kindOf(site).Name),
-				Link:  siteAddress(name),
-				Button: &button{
-					Label:   msg("Remove"),
-					Action:  "remove-site",
-					Values:  url.Values{"site": {name}},
-					Warning: msg("The site's settings and trunks are removed with it. Its departments and their numbers stay, and still get colleagues' faxes: remove them under Routing."),
-				},
+				Cells:  []string{name},
+				Note:   r.T(kindOf(site).Name),
+				Link:   siteAddress(name),
+				Remove: removalAddress(fax.ObjectSite, name),
 			})
 			continue
 		}

@@ -96,8 +96,8 @@ func TestPeople(t *testing.T) {
 		{"/admin/people?from=4", []string{"walk-in"}, []string{"Everything"}},
 		{"/admin/person?name=JOEL", []string{`name="right" value="1" checked`, year, `value="` + session + `"`, "/admin/person/block", "/admin/person/offboard"}, []string{`name="right" value="2" checked`}},
 		{"/admin/person?name=joel&done=lock", []string{"Account locked."}, nil},
-		{"/admin/person?name=clerk", []string{"your own account"}, []string{"/admin/person/block", "/admin/person/delete"}},
-		{"/admin/person?name=walk-in", []string{"/admin/person/delete"}, []string{"/admin/person/block", "/admin/person/password", `id="person"`}},
+		{"/admin/person?name=clerk", []string{"your own account"}, []string{"/admin/person/block", "/admin/remove"}},
+		{"/admin/person?name=walk-in", []string{"/admin/remove"}, []string{"/admin/person/block", "/admin/person/password", `id="person"`}},
 	} {
 		w := b.get(c.path)
 		page := html.UnescapeString(w.Body.String())
@@ -216,7 +216,7 @@ func TestHelpdeskPages(t *testing.T) {
 	b.submit("/admin/people", "name=omar&full-name=Night+Nurse&password=a+temporary+secret&right=1")
 	for path, want := range map[string]string{"/admin/people": "Night Nurse", "/admin/people/new": `value="ward"`, "/admin/person?name=omar": "Set password", "/admin/person/offboard?name=omar": "ward"} {
 		page := b.get(path).Body.String()
-		if !strings.Contains(page, want) || strings.Contains(page, "name=ana") || strings.Contains(page, "/person/delete") || strings.Contains(page, `"see-all"`) {
+		if !strings.Contains(page, want) || strings.Contains(page, "name=ana") || strings.Contains(page, "/admin/remove") || strings.Contains(page, `"see-all"`) {
 			t.Errorf("%s:\n%s", path, page)
 		}
 	}

@@ -129,7 +129,7 @@ var routeActions = map[string]formAction{
 	}, msg("Route removed.")},
 	"department": {(*request).saveDepartment, msg("Department saved.")},
 	"close": {func(r *request) error {
-		return r.visit.DropDepartment(r.Context(), r.field("name"))
+		return r.visit.DropDepartment(r.Context(), r.field("name"), r.field("successor"))
 	}, msg("Department removed. Its faxes are kept.")},
 }
 

@@ -275,6 +275,7 @@ func (s *Server) Handler() http.Handler {
 		"GET /admin/person":                 (*request).person,
 		"GET /admin/person/offboard":        (*request).offboarding,
 		"POST /admin/person/offboard":       (*request).offboard,
+		"GET " + removalPath:                (*request).confirmRemoval,
 		"GET /admin/person/link":            (*request).previewLink,
 		"POST /admin/person/{action}":       (*request).personAction,
 		"POST /admin/session":               (*request).endSession,

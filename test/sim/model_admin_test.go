@@ -140,7 +140,7 @@ func (w *world) replaceDepartment(s step) {
 		return
 	}
 	if d := w.employed[name]; d != nil {
-		w.removed[d] = u.administer(fmt.Sprint("remove the department ", d), func(ctx context.Context) error { return u.DropDepartment(ctx, name) })
+		w.removed[d] = u.administer(fmt.Sprint("remove the department ", d), func(ctx context.Context) error { return u.DropDepartment(ctx, name, "") })
 		for _, p := range w.people {
 			w.noteLeft(w.removed[d], d, p)
 		}

@@ -146,7 +146,7 @@ func answerRemovedDepartment(t *testing.T, question, answer string) {
 		for _, m := range []move{parseMove(question), parseMove(answer)} {
 			c.must("play "+m.String(), c.visit(1, m.who).Act(c.within(), c.request(1, id, m)))
 		}
-		c.must("remove the department", c.visit(0, admin.name).DropDepartment(c.within(), "lab"))
+		c.must("remove the department", c.visit(0, admin.name).DropDepartment(c.within(), "lab", ""))
 		c.heal()
 		conflicts, err := c.office(step{}).Conflicts(c.within())
 		c.must("list the conflicts", err)

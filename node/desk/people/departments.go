@@ -45,13 +45,6 @@ func (p People) PutDepartment(ctx context.Context, name string, isNew bool, e fa
 	})
 }
 
-// DropDepartment removes a department. Its faxes stay.
-func (p People) DropDepartment(ctx context.Context, name string) error {
-	return p.Administer(ctx, func(by string, at fax.Millis) ledger.Command {
-		return ledger.DropDepartment{Name: naming.Composed(name), By: by, Node: p.Node, At: at}
-	})
-}
-
 // SetDepartment creates a department or replaces its whole definition.
 func (p People) SetDepartment(ctx context.Context, name string, d fax.Department) error {
 	return p.ReplaceDepartment(ctx, name, fax.DepartmentEdit{Members: d.Members, Supervisors: d.Supervisors, Numbers: d.Numbers, Lines: d.Lines,

@@ -67,6 +67,9 @@ func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding)
 	if err == nil {
 		err = p.checkStandIn(m, name, plan.Successor)
 	}
+	if err == nil && plan.Join {
+		_, err = p.Who(fax.MayAdminister)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // maxRulesNamed limits the rules that one alarm lists.
@@ -22,6 +23,18 @@ func RuleFaults(orphans map[string][]string) (faults []Condition) {
 			account, someOf(orphans[account]))})
 	}
 	return faults
+}
+
+// AddressFaults returns a fault that asks about the mail addresses of rules from an earlier release, if there are any.
+func AddressFaults(addresses []string) []Condition {
+	if len(addresses) == 0 {
+		return nil
+	}
+	const maxNamed = 15
+	source, named := ledger.UnconfirmedAddressesAlarm, strings.Join(addresses[:min(len(addresses), maxNamed)], ", ")
+	return []Condition{{source.Kind, source.Subject, fmt.Sprintf(
+		"routing rules mail faxes to addresses that belong to no account (%d): %s; "+
+			"remove those of people who have left, then acknowledge this alarm", len(addresses), named)}}
 }
 
 // DestinationFaults returns a fault for each of the destinations, whose authors have left.

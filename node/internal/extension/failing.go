@@ -157,6 +157,9 @@ func (Unsupported) BlockAccount(ctx, string, bool) error { return errMissing }
 func (Unsupported) References(ctx, string) ([]fax.ReferenceList, error) {
 	return *new([]fax.ReferenceList), errMissing
 }
+func (Unsupported) Dependents(ctx, fax.ObjectKind, string) ([]fax.ReferenceList, error) {
+	return *new([]fax.ReferenceList), errMissing
+}
 func (Unsupported) Offboard(ctx, string, fax.Offboarding) ([]fax.ReferenceList, error) {
 	return *new([]fax.ReferenceList), errMissing
 }

@@ -147,6 +147,7 @@ type Visit interface {
 	Unlock(ctx context.Context, name string) error
 	BlockAccount(ctx context.Context, name string, blocked bool) error
 	References(ctx context.Context, name string) ([]fax.ReferenceList, error)
+	Dependents(ctx context.Context, kind fax.ObjectKind, name string) ([]fax.ReferenceList, error)
 	Offboard(ctx context.Context, name string, plan fax.Offboarding) ([]fax.ReferenceList, error)
 	PasswordRules(ctx context.Context) (fax.PasswordRules, error)
 	SetPasswordRules(ctx context.Context, r fax.PasswordRules) error

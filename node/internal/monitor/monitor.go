@@ -340,15 +340,17 @@ func leaverFaults(l *ledger.Ledger) ([]alarm.Condition, error) {
 	now := fax.At(time.Now())
 	uncovered, coverErr := l.Uncovered(now)
 	unattended, attendanceErr := l.Unattended(now)
+	addresses, addressesErr := l.UnconfirmedAddresses()
 	rules, err := filing.Rules(l)
 	faults := slices.Concat(
+		alarm.AddressFaults(addresses),
 		alarm.RuleFaults(orphans),
 		alarm.DestinationFaults(webhooks),
 		alarm.DeadEndFaults(rules.DeadEnds(list)),
 		alarm.CoverFaults(uncovered),
 		alarm.AttendanceFaults(unattended),
 	)
-	return faults, cmp.Or(orphansErr, webhooksErr, listErr, coverErr, attendanceErr, err)
+	return faults, cmp.Or(orphansErr, webhooksErr, listErr, coverErr, attendanceErr, addressesErr, err)
 }
 
 // releaseAlarm returns the text of fax.AlarmRelease, or "". Without a leader, the releases on record

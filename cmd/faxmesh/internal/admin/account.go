@@ -130,9 +130,11 @@ func (a *app) accountAdd() *cobra.Command {
 }
 
 func (a *app) accountRemove() *cobra.Command {
-	return a.RemoveCommand("ACCOUNT", "Remove accounts", `Remove accounts. Their faxes and activity entries are kept. Their pending faxes
-are put on hold; "faxmesh admin attention" lists them.`,
-		"removed account %s", func(c *clientlib.Client, ctx context.Context, name string) error {
+	return a.removeWithDependents(fax.ObjectAccount, "ACCOUNT", "Remove accounts",
+		`Remove accounts. Their faxes and activity entries are kept. Their pending faxes
+are put on hold; "faxmesh admin attention" lists them. Routing rules lose the
+actions that depend on the account or on its mail address.`,
+		func(c *clientlib.Client, ctx context.Context, name string) error {
 			if err := c.DropAccount(ctx, name); err != nil {
 				return err
 			}

@@ -33,13 +33,14 @@ type offboardFlags struct {
 	successor        string
 	end, keep        []string
 	dry, yes, asJSON bool
+	join             bool
 }
 
 // plan returns the offboarding that the flags describe, or nil if they ask only for the list.
 func (f offboardFlags) plan() (*fax.Offboarding, error) {
 	all := slices.Equal(f.end, []string{"all"})
 	switch {
-	case f.successor == "" && len(f.end)+len(f.keep) == 0 && (!f.yes || f.dry):
+	case f.successor == "" && len(f.end)+len(f.keep) == 0 && !f.join && (!f.yes || f.dry):
 		return nil, nil
 	case all == (f.successor != ""):
 		return nil, terminal.Usagef("give either --to SUCCESSOR or --end all")
@@ -52,7 +53,7 @@ func (f offboardFlags) plan() (*fax.Offboarding, error) {
 		}
 		return kinds
 	}
-	plan := fax.Offboarding{Successor: f.successor, End: kinds(f.end), Keep: kinds(f.keep)}
+	plan := fax.Offboarding{Successor: f.successor, End: kinds(f.end), Keep: kinds(f.keep), Join: f.join}
 	return &plan, plan.Check()
 }
 
@@ -71,7 +72,8 @@ received ones unassigned; no fax is deleted.
 
 A department's received fax always returns to the department. Its pending fax goes
 only to a successor who is a member, and is otherwise held. The kind deputies lists
-the people who will need another deputy.`,
+the people who will need another deputy. The kind unstaffed lists the departments
+in which nobody else works; --join adds the successor to them.`,
 		Example: `  faxmesh admin account offboard jsmith
   faxmesh admin account offboard jsmith --to mmiller --end webhooks
   faxmesh admin account offboard jsmith --end all --keep rules`,
@@ -87,6 +89,7 @@ the people who will need another deputy.`,
 	cmd.Flags().StringVar(&flags.successor, "to", "", "the successor's `account`")
 	cmd.Flags().StringSliceVar(&flags.end, "end", nil, "`kinds` to end instead of handing them over, or all")
 	cmd.Flags().StringSliceVar(&flags.keep, "keep", nil, "`kinds` to leave as they are")
+	cmd.Flags().BoolVar(&flags.join, "join", false, "add the successor to the departments in which nobody else works")
 	cmd.Flags().BoolVar(&flags.dry, "dry-run", false, "show the changes without making them")
 	cmd.Flags().BoolVarP(&flags.yes, "yes", "y", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&flags.asJSON, "json", false, "print JSON")
@@ -147,6 +150,8 @@ func (a *app) printReferences(lists []fax.ReferenceList, plan *fax.Offboarding) 
 			case plan == nil:
 			case list.Kind == fax.RefReceived && r.Departments != "":
 				row = slices.Insert(row, 0, "return")
+			case list.Kind == fax.RefUnstaffed && plan.Join:
+				row = slices.Insert(row, 0, "join")
 			default:
 				row = slices.Insert(row, 0, string(plan.Disposal(list.Kind)))
 			}
@@ -160,6 +165,8 @@ func referenceDetail(kind fax.ReferenceKind, r fax.Reference) string {
 	switch {
 	case kind == fax.RefDeputies:
 		return "needs another deputy"
+	case kind == fax.RefUnstaffed:
+		return "has no other member who can work"
 	case r.Departments == "":
 		return r.Detail
 	case kind == fax.RefReceived:

@@ -89,7 +89,7 @@ not have are never changed. See docs/setup/configuration-file.md.`,
 	}
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the differences, and change nothing")
 	cmd.Flags().BoolVar(&f.prune, "prune", false, "remove entries and department members that the file's sections do not list")
-	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "change retention even if faxes are then due for deletion")
+	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "do not ask, and change retention even if faxes are then due for deletion")
 	cmd.Flags().BoolVar(&f.asJSON, "json", false, "print the differences as JSON")
 	return cmd
 }
@@ -134,6 +134,9 @@ func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.C
 	}
 	for _, change := range all {
 		show(change)
+	}
+	if err := a.confirmPruning(ctx, c, changes, f.yes || f.dryRun); err != nil {
+		return err
 	}
 	summary := "changes to make"
 	if !f.dryRun {

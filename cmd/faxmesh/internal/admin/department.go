@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -170,6 +171,12 @@ func (a *app) departmentSet() *cobra.Command {
 }
 
 func (a *app) departmentRemove() *cobra.Command {
-	return a.RemoveCommand("DEPARTMENT", "Remove departments", "Remove departments. Their faxes stay visible to accounts with the see-received right.",
-		"removed department %s", (*clientlib.Client).DropDepartment)
+	var successor string
+	cmd := a.removeWithDependents(fax.ObjectDepartment, "DEPARTMENT", "Remove departments",
+		"Remove departments. Their faxes stay visible to accounts with the see-received\nright. Without --to, the open ones become unassigned.",
+		func(c *clientlib.Client, ctx context.Context, name string) error {
+			return c.DropDepartment(ctx, name, successor)
+		})
+	cmd.Flags().StringVar(&successor, "to", "", "the `department` that gets the open faxes")
+	return cmd
 }

@@ -24,8 +24,8 @@ func (a *app) destinationCommand() *cobra.Command {
 		}
 		return []string{d.Name, d.Kind, d.Address, cli.Dash(strings.Join(d.Departments, ", "))}
 	})
-	remove := a.RemoveCommand("NAME", "Remove destinations, and return their pending papers", "", "removed destination %s",
-		(*clientlib.Client).DropFilingDestination)
+	remove := a.removeWithDependents(fax.ObjectDestination, "NAME", "Remove destinations, and return their pending papers",
+		"Remove destinations. Their pending papers return to their teams.", (*clientlib.Client).DropFilingDestination)
 	return terminal.Group(&cobra.Command{
 		Use:   "destination",
 		Short: "Manage the records systems into which people file faxes",

@@ -52,7 +52,8 @@ type Sender struct {
 	Settings fax.MailAccount // Address is "" if the account has none
 	Named    bool            // the account's profile has a name for cover pages
 
-	dsn fax.DSN // the notifications requested for the current mail
+	dsn   fax.DSN // the notifications requested for the current mail
+	doubt error   // why the current mail may be another person's, which makes it a draft
 }
 
 // Desk is the gateway's access to accounts.
@@ -127,12 +128,15 @@ func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, u
 		faxes, err = plan(ctx, from, to, subject, c, h, time.Now())
 	}
 	if err == nil {
-		to, err = g.submit(ctx, from, faxes, c.fault(from.Settings))
+		to, err = g.submit(ctx, from, faxes, cmp.Or(c.fault(from.Settings), from.doubt))
 	}
 	if err == nil {
 		return len(faxes), nil
 	} else if isTemporary(err) {
 		return 0, err
+	}
+	if from.doubt != nil && err != from.doubt {
+		err = refuse("%v; %v", from.doubt, err)
 	}
 	d, documents := c.draftOf(to, subject, from.Settings, err)
 	d.ID = idempotency.Digest(withDate(identity(h, c, time.Now()), h), addresses) // a repeated mail replaces its draft

@@ -209,6 +209,9 @@ func (g *Gateway) process(ctx context.Context, v Verifier, raw []byte, complete 
 	if verified {
 		from, err = g.Desk.Sender(ctx, address)
 	}
+	if v == ByMailbox {
+		from.doubt = checkDMARC(h)
+	}
 	if err == nil && !complete {
 		err = g.errTooLarge()
 	}

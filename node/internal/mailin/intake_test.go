@@ -117,6 +117,14 @@ func TestEmptyReturnPathIsReported(t *testing.T) {
 	}
 }
 
+func TestDMARCFailureInTrustedMailbox(t *testing.T) {
+	g, d := newTestGateway()
+	folder, err := g.process(t.Context(), ByMailbox, []byte(fromIda("Authentication-Results: mx; dmarc=fail")), true)
+	if got := d.drain(); err != nil || folder != refusedFolder || !strings.HasPrefix(got, "draft") || len(d.jobs) > 0 {
+		t.Errorf("folder %q, %v, events %q", folder, err, got)
+	}
+}
+
 // Each mail is faxed, refused or certainly automatic, while other clients pause within their mails.
 func TestListener(t *testing.T) {
 	g, d := newTestGateway()
@@ -153,6 +161,10 @@ func TestListener(t *testing.T) {
 		{ida, to, fromIda("Precedence: bulk\nIn-Reply-To: <case@example.com>"), "550"},
 		{ida, to, fromIda(LoopHeader + ": x"), "550"},
 		{ida, to, fromIda("Auto-Submitted: auto-replied"), ""},
+		{ida, to, fromIda("Subject: d\nAuthentication-Results: mx; dmarc=fail (p=none) header.from=example.com"), "draft550"},
+		{ida, to, fromIda("Subject: e\nAuthentication-Results: mx; dkim=none\nAuthentication-Results: mx;\n DMARC=Fail"), "draft550"},
+		{ida, to, fromIda("Subject: f\nAuthentication-Results: mx; dmarc=pass; arc=pass (i=1; dmarc=fail)"), faxed},
+		{ida, to, fromIda("Subject: g\nAuthentication-Results: mx; spf=fail; dmarc=none"), faxed},
 		{ida, g.From, fromIda("Subject: c"), "550"},
 		{"", g.From, report("delayed"), ""},
 		{"", g.From, report("failed"), "bounce {" + deliveryID + " 2 5.1.1}"},

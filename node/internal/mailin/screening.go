@@ -20,6 +20,27 @@ const (
 // commentOrQuote matches the free text in Authentication-Results, which the sender may influence.
 var commentOrQuote = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\((?:[^()\\]|\\.)*\)`)
 
+// withoutFreeText returns an Authentication-Results field in lower case, without comments and quoted strings.
+func withoutFreeText(field string) string {
+	for range 3 { // nested comments
+		field = commentOrQuote.ReplaceAllString(field, " ")
+	}
+	return strings.ToLower(field)
+}
+
+var dmarcFailure = regexp.MustCompile(`(?:^|;)\s*dmarc\s*=\s*fail\b`)
+
+// checkDMARC returns an error if a mail server has found that a mail fails DMARC. Every Authentication-Results
+// counts: each filter of a server may add its own, and nobody gains by forging a failure.
+func checkDMARC(h mail.Header) error {
+	for _, field := range h["authentication-results"] {
+		if dmarcFailure.MatchString(withoutFreeText(field)) {
+			return refuse("the mail failed the DMARC check, so its sender may be forged")
+		}
+	}
+	return nil
+}
+
 // sender returns the address of a mail's sender, and an error unless the mail server has verified it.
 // The sender of a mail that was sent on unchanged is its latest Resent-From.
 func (v Verifier) sender(h mail.Header) (address string, err error) {
@@ -48,10 +69,7 @@ func (v Verifier) verifies(h mail.Header, address string, isAuthor bool) bool {
 	if v == ByMailbox || v == ByMicrosoft && isAuthor && len(authAs) == 1 && strings.EqualFold(authAs[0], "Internal") {
 		return true
 	}
-	field := strings.ToLower(h.Get("authentication-results"))
-	for range 3 { // nested comments
-		field = commentOrQuote.ReplaceAllString(field, " ")
-	}
+	field := withoutFreeText(h.Get("authentication-results"))
 	results := strings.Split(field, ";")
 	name, _, _ := strings.Cut(strings.TrimSpace(results[0]), " ")
 	if !strings.ContainsAny(field, `("`) && (v == ByMicrosoft && strings.Contains(name, "=") || v != "" && strings.EqualFold(name, string(v))) {

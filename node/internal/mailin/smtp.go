@@ -224,6 +224,7 @@ func (s *session) Data(r io.Reader) error {
 	// With BDAT, Data runs in its own goroutine, and may outlast Reset.
 	envelopeFrom, from, to := s.envelopeFrom, s.from, s.to
 	from.dsn = s.dsn
+	relayed := s.user == nil
 	charged := &chargedReader{r: r, available: &s.memory}
 	defer charged.release()
 	raw, readErr := readMail(charged, s.MaxSize)
@@ -231,6 +232,9 @@ func (s *session) Data(r io.Reader) error {
 		return s.reply(fax.Errorf(fax.Unavailable, "the mail was not received completely: %v", readErr))
 	}
 	h := mail.ReadHeader(raw)
+	if relayed {
+		from.doubt = checkDMARC(h)
+	}
 	log := s.Log.With("peer", s.remote, "account", from.Settings.Account, "mail", oneLine(h.Get("message-id"), fax.MaxTitle))
 	return s.do(func(ctx context.Context) error {
 		if from.Account == nil || isAutomaticReply(h) { // only a bounce has no sender

@@ -54,6 +54,7 @@ type figure struct {
 	pixels        int     // in the file
 	reduced       bool    // a large image is displayed so small that detail is lost
 	maybeContent  bool    // a large image that is drawn like a banner, but may have been pasted
+	darkText      bool    // see source.HasDarkColouredText
 }
 
 // figureOf returns an e-mail's inline image as a figure to draw within the text, or nil if the
@@ -105,6 +106,7 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 		}
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
+	fig.darkText = (!f.Banner || fig.maybeContent) && source.HasDarkColouredText(page, false)
 	return fig
 }
 
@@ -216,6 +218,9 @@ func (t *typesetter) drawBand(band []placed) error {
 	last := band[len(band)-1]
 	area := image.Rect(int(t.margin), 0, int(t.margin)+last.x+last.w, rows)
 	b, changes := threshold.RenderImages(gray, area, images, t.dpi, t.options.Kind)
+	if changes.BlackFill && slices.ContainsFunc(band, func(p placed) bool { return p.darkText }) {
+		changes.ObscuredWord = true
+	}
 	if slices.ContainsFunc(band, func(p placed) bool { return !p.file.Banner || p.maybeContent }) { // a dark logo needs no note
 		t.changes = threshold.Changes{
 			Inverted:     t.changes.Inverted || changes.Inverted,

@@ -169,10 +169,18 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 		obscured := slices.ContainsFunc(sheets, func(s sheet) bool { return s.changes.Obscured })
 		sheets[k].faded, err = source.FadedText(ctx, doc, i, obscured)
 	}
+	if k := slices.IndexFunc(sheets, func(s sheet) bool { return mayHideColours(s.changes) }); k >= 0 && err == nil {
+		sheets[k].changes.ObscuredWord = source.HasDarkColouredText(page, sheets[k].changes.Inverted)
+	}
 	if err == nil && s.finePrint.BlurredLength() >= minSuspected {
 		sheets[0].finePrint, err = o.hasFinePrint(ctx, page, size, illegibleType)
 	}
 	return sheets, lost, err
+}
+
+// mayHideColours reports whether an image must be searched for dark text that differs from its fill only in colour.
+func mayHideColours(c threshold.Changes) bool {
+	return (c.BlackFill || c.Inverted) && !c.ObscuredWord && !c.Cropped
 }
 
 // oversample is how many times wider a vector page with narrow bars is drawn. More would

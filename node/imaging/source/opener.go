@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"image"
 	"io"
 
 	"github.com/faxmesh/faxmesh/node/imaging/compound"
@@ -89,6 +90,7 @@ func (o *Opener) Open(ctx context.Context, src io.ReaderAt, size int64, opt Opti
 		return nil, err
 	}
 	if pic != nil {
+		pic.inColour = func() (image.Image, error) { return colourDecoders[kind](io.NewSectionReader(r, 0, size)) }
 		d.pages = []Page{pic}
 	}
 	return d, nil

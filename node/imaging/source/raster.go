@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"image"
 	"math"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -21,6 +22,7 @@ type raster struct {
 	orientation   int // EXIF and TIFF orientation, 1 to 8
 	bilevel       bool
 	rows          rowDecoder
+	inColour      func() (image.Image, error) // may be nil
 }
 
 const (

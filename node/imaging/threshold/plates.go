@@ -49,6 +49,18 @@ func (p *page) hasObscuredText(photoMask grid) (found, word bool) {
 	return n >= letters, n >= letters && !(strokes.erode(10, 3).isAll(0) && strokes.erode(3, 10).isAll(0))
 }
 
+// hasBlackFill reports whether an area of 6 by 1.5 mm is nearly black throughout, outside photographs.
+func (p *page) hasBlackFill(photoMask grid) bool {
+	for _, lightest := range []grid{p.light.dilate(6, 1), p.light.dilate(1, 6)} { // a wide image is turned
+		for i := range lightest.between(0, nearlyBlack) {
+			if photoMask.v[p.cellOf(i)] == 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // drawWhitePlates keeps black text on a dark background legible by whitening the background
 // around it. Nearly black backgrounds are left alone. It reports whether it may have drawn a plate.
 func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {

@@ -103,6 +103,9 @@ type Changes struct {
 	WhiteText bool
 	// ObscuredWord reports that the Obscured strokes have the shape of a word, unlike a shadow or a line.
 	ObscuredWord bool
+	// BlackFill reports a nearly black area of the size of a word, outside photographs. It needs no note,
+	// but may hide text that differs from it only in colour.
+	BlackFill bool
 	// Cleared reports that pale strokes were erased around the dark words that they ran through.
 	Cleared bool
 	// Redrawn reports that an image had lost most of its writing, and was drawn with a local threshold instead.
@@ -175,6 +178,7 @@ func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolutio
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
 		e.Obscured, e.ObscuredWord = p.hasObscuredText(pictures)
+		e.BlackFill = !e.uneven && p.hasBlackFill(pictures)
 		e.Faded = !e.adjusted && p.hasFadedDetail(pictures)
 	}
 	if mode != Text {

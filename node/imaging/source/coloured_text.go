@@ -1,0 +1,103 @@
+package source
+
+import (
+	"image"
+	"image/color"
+	"image/gif"
+	"image/jpeg"
+	"image/png"
+	"io"
+	"slices"
+
+	"golang.org/x/image/bmp"
+	"golang.org/x/image/webp"
+)
+
+// colourDecoders holds the formats of screenshots. This package's own decoders drop the colours.
+var colourDecoders = map[Kind]func(io.Reader) (image.Image, error){
+	PNG:  png.Decode,
+	JPEG: jpeg.Decode,
+	GIF:  gif.Decode,
+	BMP:  bmp.Decode,
+	WebP: webp.Decode,
+}
+
+// maxScreenPixels is the size of a 5K screen. It limits the memory for an image in colour.
+const maxScreenPixels = 5120 * 2880
+
+// HasDarkColouredText reports whether page is an image with a word that differs from its flat fill in colour,
+// while both are nearly black in grey: black on dark blue, or red on black. If the page is inverted,
+// text that is clearly lighter than its fill is legible, and does not count.
+func HasDarkColouredText(page Page, inverted bool) bool {
+	const minRows = 4 // of a word
+	r, is := page.(*raster)
+	if !is || r.inColour == nil || r.width*r.height > maxScreenPixels {
+		return false
+	}
+	decoded, _ := r.inColour() // a variant that only the grey decoder reads is not checked
+	img, is := decoded.(image.RGBA64Image)
+	if !is {
+		return false
+	}
+	box, rows := img.Bounds(), 0
+	row := make([]color.YCbCr, box.Dx())
+	var above []int
+	for y := box.Min.Y; y < box.Max.Y && rows < minRows; y++ {
+		for x := range row {
+			c := img.RGBA64At(box.Min.X+x, y)
+			paper := 0xffff - c.A
+			row[x].Y, row[x].Cb, row[x].Cr = color.RGBToYCbCr(uint8((c.R+paper)>>8), uint8((c.G+paper)>>8), uint8((c.B+paper)>>8))
+		}
+		strokes := darkWord(row, inverted)
+		switch {
+		case strokes == nil:
+			rows = 0
+		case !slices.Equal(strokes, above): // equal rows are stripes, or the lines of a table
+			rows++
+		}
+		above = strokes
+	}
+	return rows == minRows
+}
+
+// darkWord returns the columns of the first series of coloured strokes on a flat, nearly black fill, or nil.
+func darkWord(row []color.YCbCr, inverted bool) (strokes []int) {
+	const (
+		nearlyBlack = 96
+		flat        = 8  // the largest difference between two pixels of a fill
+		minFill     = 6  // pixels
+		visible     = 32 // a difference in colour
+		legible     = 64 // a difference in brightness, after inversion
+		maxPitch    = 48 // pixels from one stroke to the next
+		minStrokes  = 5
+	)
+	var fill color.YCbCr
+	even, last, peak := 0, -maxPitch-1, 0 // last is the latest column of the fill, or of a stroke's end
+	for x, c := range row {
+		if even++; x == 0 || chromaDistance(c, row[x-even+1])+distance(c.Y, row[x-even+1].Y) > flat {
+			even = 1
+		}
+		switch d := chromaDistance(c, fill); {
+		case c.Y >= nearlyBlack || inverted && int(c.Y)-int(fill.Y) >= legible && x-last <= maxPitch:
+			strokes, last, peak = nil, -maxPitch-1, 0
+		case x-last > maxPitch || len(strokes) == 0 && peak == 0 && d <= flat:
+			if strokes, peak = nil, 0; even >= minFill {
+				fill, last = c, x
+			} else if d+distance(c.Y, fill.Y) <= flat { // the same fill, in a space after light text
+				last = x
+			}
+		case d >= max(visible, peak):
+			peak = d
+		case d < peak/2:
+			strokes, last, peak = append(strokes, x), x, 0
+		}
+		if len(strokes) == minStrokes {
+			return strokes
+		}
+	}
+	return nil
+}
+
+func chromaDistance(a, b color.YCbCr) int { return distance(a.Cb, b.Cb) + distance(a.Cr, b.Cr) }
+
+func distance(a, b uint8) int { return int(max(a, b) - min(a, b)) }

@@ -1,12 +1,17 @@
 package node
 
 import (
+	"bytes"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/header"
 )
 
 // An incomplete fax that is forwarded to a number of the cluster, and forwarded again
@@ -38,6 +43,48 @@ func TestForwardIncompleteFax(t *testing.T) {
 				t.Errorf("received at %s: %+v", number, in)
 			}
 			id = j.ID
+		}
+		must(0, admin.AddAccount(testContext(t), "doctor", "quiet otter 4711", fax.Individual))(t)
+		j := must(admin.Resend(testContext(t), id, fax.Order{ID: "copy", Colleague: "doctor"}))(t)
+		until(t, admin, j.ID, fax.EventSent)
+		all := must(admin.Received(testContext(t), fax.InboxFilter{}))(t)
+		if !slices.ContainsFunc(all, func(f fax.ReceivedFax) bool { return f.SentAs == j.ID && f.Condition() == "incomplete" }) {
+			t.Errorf("the colleague's copy is not marked: %+v", all)
+		}
+	})
+}
+
+// The pages of an incomplete fax carry a warning after a call, and in a folder's TIFF file.
+func TestIncompleteFaxWarnsOnItsPages(t *testing.T) {
+	share := t.TempDir()
+	as := testCluster{alter: func(_ string, c *Config) { c.OutFolders = []delivery.Folder{{Name: "records", Dir: share, TIFF: true}} }}
+	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
+		admin, cluster := w.login("north", "admin"), w.nodes["north"].Cluster()
+		source := send(t, admin, "0201", 2)
+		until(t, admin, source.ID, fax.EventSent)
+		original := fetch(t, admin, source.ID)
+		broken := fax.ReceivedFax{ID: "broken", Node: "north", Line: "line1", At: 5, Fax: source.Fax, Status: 18}
+		broken.Targets = []fax.Target{{Kind: fax.KindFolder, Address: "records"}}
+		must(cluster.Propose(testContext(t), ledger.Receive{Fax: broken}))(t)
+
+		file := must(os.ReadFile(awaitDelivery(t, admin, fax.KindFolder, "the fax is in the folder", isDelivered).Text))(t)
+		page, res, err := must(tiff.Open(bytes.NewReader(file), int64(len(file))))(t).Page(1)
+		if err != nil || page.Height <= original[1].Height || !page.Equal(must(header.NoticeBelow(original[1], res, broken.Warning()))(t)) {
+			t.Errorf("the page in the folder lacks the warning: %v", err)
+		}
+
+		j := must(admin.Resend(testContext(t), "broken", fax.Order{Number: "0301", Confirm: []string{"0301"}}))(t)
+		until(t, admin, j.ID, fax.EventSent)
+		var inbox []fax.ReceivedFax
+		waitFor(t, "the forwarded fax has arrived", func() bool {
+			inbox = slices.DeleteFunc(must(admin.Inbox(testContext(t), 0))(t), func(f fax.ReceivedFax) bool { return f.Called != "0301" })
+			return len(inbox) > 0
+		})
+		const notice = "The forwarded fax was received incomplete. Pages or lines may be missing."
+		for i, page := range fetch(t, admin, inbox[0].ID) {
+			if page.Equal(original[i]) || !page.Equal(must(header.NoticeAbove(original[i], res, notice))(t)) {
+				t.Errorf("forwarded page %d lacks the warning", i+1)
+			}
 		}
 	})
 }

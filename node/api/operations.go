@@ -285,7 +285,7 @@ var faxOperations = []operation{
 		Path:   "/faxes/{id}/pages",
 		ID:     "pages",
 		Says: "Get the pages as TIFF-F or PDF. If a received fax is incomplete or damaged, " +
-			"the Fax-Warning header describes the problem, and a PDF shows the same warning above every page.",
+			"the Fax-Warning header describes the problem, and every page shows the same warning.",
 		Query:  []parameter{pagesFormat, {"pages", "only these pages, in this order, such as 1-3,7,12-; default: all"}},
 		Answer: pagesBody,
 		handle: (*call).pages,

@@ -17,8 +17,8 @@ type Opener = func(context.Context) (io.ReadCloser, error)
 // ExportOptions selects the pages and the format of a download.
 type ExportOptions struct {
 	Pages    string       // page ranges, such as "1-3,7,12-"; "" selects all pages
-	PDF      bool         // otherwise TIFF-F, which has no notice or rotation
-	Notice   string       // printed above every page
+	PDF      bool         // otherwise TIFF-F, which has no rotation
+	Notice   string       // printed on every page
 	Rotation fax.Rotation // by page of the whole document
 	Reading  *fax.Reading // makes a PDF searchable; may be nil
 }
@@ -139,7 +139,7 @@ func (c *call) servePages(open func() (fax.Document, io.ReadCloser, error)) erro
 	}
 	opened := func(context.Context) (io.ReadCloser, error) { return io.NopCloser(r), nil }
 	switch {
-	case c.Export != nil && (pages != "" || asPDF && len(rotation) > 0 || reading != nil):
+	case c.Export != nil && (pages != "" || !asPDF && warning != "" || asPDF && len(rotation) > 0 || reading != nil):
 		return c.Export(c.Context(), c.w, doc, opened, ExportOptions{pages, asPDF, warning, rotation, reading})
 	case pages != "":
 		return fax.Errorf(fax.Unsupported, "this server cannot select pages; download the whole fax")

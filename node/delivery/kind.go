@@ -56,7 +56,7 @@ type Attempt struct {
 	Unseal func(sealed []byte, binding string) (string, error)
 	// WritePDF writes the received fax as a PDF, which says so if the fax is incomplete.
 	WritePDF func(w io.Writer) error
-	// WriteTIFF writes the bare pages of the received fax as TIFF-F.
+	// WriteTIFF writes the pages of the received fax as TIFF-F, with the same warning.
 	WriteTIFF func(w io.Writer) error
 	// Text, if set, returns the text of the received fax. It may wait for the fax to be read.
 	Text func() fax.FaxText

@@ -1,5 +1,6 @@
 // Package header prints the header line at the top of each sent page: time, sender,
-// recipient and page number. Many countries require it by law.
+// recipient and page number. Many countries require it by law. It also prints the
+// warning on the pages of an incomplete fax.
 //
 // The header never covers page content. If the top of a page is not blank, the content
 // moves down. If there is no space below either, it is compressed slightly.

@@ -143,6 +143,7 @@ func (d *Directory) Arrival(j *fax.Job, timeIn func(zone string) time.Time) (f f
 	if j.To == fax.ToAccount {
 		f = fax.ReceivedFax{Node: d.Node, Name: senderName(j), Remote: j.SenderID, ReplyTo: j.Owner, Assigned: []string{j.Account}}
 		f.Header = pageHeader(from.Header, "", j.Account, j.AnswerCode, timeIn)
+		forwarded.Mark(&f, j.Notes)
 		return f, true
 	}
 	if !ok || from.Called {

@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/faxfile"
+	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/imaging"
 )
 
@@ -131,7 +132,7 @@ func (r *request) download(id string, doc fax.Document, open func(context.Contex
 		if kind == "pdf" {
 			r.abortIf(writePDF(r.newPDF(r.w, p), f, chosen))
 		} else {
-			r.abortIf(writeTIFF(r.w, f, chosen))
+			r.abortIf(writeTIFF(r.w, f, chosen, p.received.Warning()))
 		}
 		return nil
 	})
@@ -159,7 +160,7 @@ func (s *Server) export(ctx context.Context, w http.ResponseWriter, doc fax.Docu
 			s.abortIf(writePDF(faxfile.NewPDF(w, pdf.Info{Notice: options.Notice}, options.Reading), f, pages))
 		} else {
 			w.Header().Set("Content-Type", "image/tiff")
-			s.abortIf(writeTIFF(w, f, pages))
+			s.abortIf(writeTIFF(w, f, pages, options.Notice))
 		}
 		return nil
 	})
@@ -203,10 +204,13 @@ func writePDF(out *pdf.Writer, f *tiff.File, pages []sheet) error {
 	return out.Close()
 }
 
-func writeTIFF(w io.Writer, f *tiff.File, pages []sheet) error {
+func writeTIFF(w io.Writer, f *tiff.File, pages []sheet, notice string) error {
 	out := tiff.NewWriter(w, tiff.Options{})
 	for _, s := range pages {
 		b, res, err := f.Page(s.Number - 1)
+		if err == nil {
+			b, err = header.NoticeBelow(b, res, notice)
+		}
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,9 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
@@ -92,6 +95,27 @@ func TestListMarksParts(t *testing.T) {
 	for original, want := range map[string]string{"": "2 pages", "in1": "Excerpt, 2 pages"} {
 		if got := r.receivedRow(fax.ReceivedFax{Fax: fax.Document{Pages: 2}, PartOf: original}).More; got != want {
 			t.Errorf("a part of %q is listed as %q, want %q", original, got, want)
+		}
+	}
+}
+
+func TestTIFFOfIncompleteFaxHasWarning(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.Individual)
+	var blank bytes.Buffer
+	w := tiff.NewWriter(&blank, tiff.Options{})
+	c.setUp(w.WritePage(t4.NewBitmap(1728, 1100), t4.Standard), w.Close())
+	token := b.cookies[0].Value
+	for id, status := range map[string]int{"whole": 0, "broken": 18} {
+		c.PutReceived(fax.ReceivedFax{ID: id, At: 1e12, Status: status, Assigned: []string{"clerk"}, Fax: fax.Document{Pages: 1}}, blank.Bytes())
+		for _, path := range []string{"/fax/" + id + "/fax.tif", api.Base + "/faxes/" + id + "/pages"} {
+			q := httptest.NewRequest(http.MethodGet, path, nil)
+			q.Header.Set("Authorization", "Bearer "+token)
+			file := b.do(q).Body.Bytes()
+			page, _, err := must(tiff.Open(bytes.NewReader(file), int64(len(file))))(t).Page(0)
+			if err != nil || inked(page.Pix[:1100*page.Stride]) || inked(page.Pix) != (status != 0) {
+				t.Errorf("%s: wrong page, %v", path, err)
+			}
 		}
 	}
 }

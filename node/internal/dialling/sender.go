@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 	"github.com/faxmesh/faxmesh/node/internal/match"
 )
 
@@ -21,8 +22,11 @@ type Header struct {
 	Fonts    *lettering.Fonts
 }
 
-// AddHeader adds the header and the answer code to the pages of a call.
+// AddHeader adds the header, the answer code and the warning of a forwarded fax to the pages of a call.
 func (s *Service) AddHeader(line string, j *fax.Job, at time.Time, pages modem.Pages) modem.Pages {
+	if notice := forwarded.Notice(j.Notes); notice != "" {
+		pages = faxstore.WithNotice(pages, notice, header.NoticeAbove)
+	}
 	h := s.Settings().Header
 	if h == nil && j.AnswerCode == "" {
 		return pages

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/faxfile"
 	"github.com/faxmesh/faxmesh/node/header"
@@ -95,20 +96,29 @@ func (s Store) LoadReading(ctx context.Context, doc fax.Document) (*fax.Reading,
 
 // WithHeader returns plain with line printed at the top of each page.
 func WithHeader(plain modem.Pages, fonts *lettering.Fonts, line header.Line) modem.Pages {
-	return pagesWithHeader{plain, header.New(fonts, line)}
+	printer := header.New(fonts, line)
+	return printedPages{plain, func(page modem.Page, i int) (*t4.Bitmap, error) {
+		return printer.Print(page.Image, page.Resolution, i+1, plain.Len())
+	}}
 }
 
-type pagesWithHeader struct {
+// WithNotice returns plain with text added to each page by place, which is header.NoticeAbove or header.NoticeBelow.
+func WithNotice(plain modem.Pages, text string, place func(*t4.Bitmap, t4.Resolution, string) (*t4.Bitmap, error)) modem.Pages {
+	return printedPages{plain, func(page modem.Page, _ int) (*t4.Bitmap, error) { return place(page.Image, page.Resolution, text) }}
+}
+
+// printedPages replaces the image of each page by the result of print.
+type printedPages struct {
 	modem.Pages
-	printer *header.Printer
+	print func(page modem.Page, i int) (*t4.Bitmap, error)
 }
 
-func (h pagesWithHeader) Page(i int) (modem.Page, error) {
-	page, err := h.Pages.Page(i)
+func (p printedPages) Page(i int) (modem.Page, error) {
+	page, err := p.Pages.Page(i)
 	if err != nil {
 		return page, err
 	}
-	page.Image, err = h.printer.Print(page.Image, page.Resolution, i+1, h.Len())
+	page.Image, err = p.print(page, i)
 	return page, err
 }
 

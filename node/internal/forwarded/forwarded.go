@@ -1,6 +1,6 @@
 // Package forwarded keeps the warning of an incomplete or damaged fax when it is
 // forwarded. The warning travels as a note on the outgoing job, which every release
-// stores and shows.
+// stores and shows, and is printed on the pages during the call.
 package forwarded
 
 import (
@@ -42,6 +42,19 @@ func Inherited(notes []string) []string {
 	return slices.DeleteFunc(slices.Clone(notes), func(note string) bool {
 		return !strings.HasPrefix(note, incomplete) && badRows(note) == 0
 	})
+}
+
+// Notice returns the warning to print on each page of a job with these notes, or "". It omits the
+// details, whose page numbers are those of the original.
+func Notice(notes []string) string {
+	notes = Inherited(notes)
+	switch {
+	case len(notes) == 0:
+		return ""
+	case slices.ContainsFunc(notes, func(note string) bool { return badRows(note) == 0 }):
+		return incomplete + " Pages or lines may be missing."
+	}
+	return "The forwarded fax was received with damaged scan lines."
 }
 
 // Mark flags f as damaged or incomplete if notes say so. f is a forwarded fax that was

@@ -19,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/faxfile"
+	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
@@ -235,11 +236,14 @@ func (o *Outbox) WritePDF(ctx context.Context, one ledger.Print, w io.Writer) er
 }
 
 func (o *Outbox) WriteTIFF(ctx context.Context, id string, w io.Writer) error {
-	_, d, err := o.open(ctx, id)
+	f, d, err := o.open(ctx, id)
 	if err != nil {
 		return err
 	}
 	defer d.Close()
+	if warning := f.Warning(); warning != "" {
+		return faxfile.Write(w, faxstore.WithNotice(d, warning, header.NoticeBelow))
+	}
 	_, err = io.Copy(w, d.Reader())
 	return err
 }

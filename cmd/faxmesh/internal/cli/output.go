@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/faxfile"
+	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/imaging"
 	"github.com/faxmesh/faxmesh/node/scratch"
 )
@@ -153,12 +154,15 @@ func OpenPages(what string, file io.ReaderAt, size int64) (FaxPages, error) {
 	return FaxPages{what: what, file: file, Size: size, Tiff: f, Info: pdf.Info{Title: what}}, nil
 }
 
-// decode decodes page n, counted from 1, with its saved rotation. An unknown resolution
+// decode decodes page n, counted from 1, with its saved rotation and its warning. An unknown resolution
 // is reported as "fine".
 func (p FaxPages) decode(n int) (*t4.Bitmap, t4.Resolution, error) {
 	b, res, err := p.Tiff.RotatedPage(n-1, p.Rotation.Of(n))
 	if res.X < 1 || res.Y < 1 {
 		res = t4.Fine
+	}
+	if err == nil {
+		b, err = header.NoticeBelow(b, res, p.Info.Notice)
 	}
 	return b, res, err
 }
@@ -195,7 +199,7 @@ func (a *App) Write(p FaxPages, o Output) error {
 		switch {
 		case o.Format == AsPDF:
 			return p.writePDF(w, first, last)
-		case o.Page == 0 && o.Coding == "" && len(p.Rotation) == 0:
+		case o.Page == 0 && o.Coding == "" && len(p.Rotation) == 0 && p.Info.Notice == "":
 			_, err := io.Copy(w, io.NewSectionReader(p.file, 0, p.Size)) // unchanged, as transmitted
 			return err
 		}

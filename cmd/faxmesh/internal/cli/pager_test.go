@@ -216,3 +216,18 @@ func TestPagerWithoutKeyboard(t *testing.T) {
 		t.Error("a third page of two is shown")
 	}
 }
+
+func TestImageFilesHaveWarning(t *testing.T) {
+	p := twoPages(t)
+	p.Info.Notice = "This fax may be incomplete."
+	a, _ := testApp()
+	for _, o := range []Output{{Format: AsTIFF}, {Format: asPNG, Page: 1}} {
+		o.Path = filepath.Join(t.TempDir(), "fax")
+		if err := a.Write(p, o); err != nil {
+			t.Fatal(err)
+		}
+		if rows := rowsOf(t, o.Path, o.Format); rows == "100" {
+			t.Errorf("the %s file has only the rows of the page", o.Format)
+		}
+	}
+}

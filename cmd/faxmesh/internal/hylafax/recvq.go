@@ -19,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/header"
 )
 
 const (
@@ -114,6 +115,9 @@ func (s *session) store(ctx context.Context, f *fax.ReceivedFax, path string, ca
 	w.AddText(tagFaxSubaddress, plain(f.Subaddress))
 	for i := range pages.Len() {
 		page, resolution, err := pages.Page(i)
+		if err == nil {
+			page, err = header.NoticeBelow(page, resolution, f.Warning())
+		}
 		if err == nil {
 			err = w.WritePage(page, resolution)
 		}

@@ -40,7 +40,7 @@ TIFF or the --format given. PDF and the terminal show a saved rotation. TIFF and
 files have the pages as received, unless you add --turned; do so to measure the
 positions for "faxmesh send --mark".
 
-An incomplete or damaged fax gets a warning, which a PDF shows above every page.`,
+An incomplete or damaged fax gets a warning, which is also printed on every page.`,
 		Example: `  faxmesh view 01hq2v
   faxmesh view 01hq2v -o referral.pdf
   faxmesh view 01hq2v -o - --format pdf | lp -o fit-to-page

@@ -398,6 +398,38 @@ func TestBrowserKeepsMarks(t *testing.T) {
 	w.awaitScript(b, `document.querySelector("#fax-back").checkVisibility()`, "true")
 }
 
+// TestBrowserSlowFirstSignature has a clerk click the form while the server is still saving the signature.
+func TestBrowserSlowFirstSignature(t *testing.T) {
+	t.Parallel()
+	ground.Long(t)
+	tab, w := startChromium(t), newWard(t)
+	w.arrive(1)
+	b := tab(w.url, 1440, 900)
+	b.signIn("clerk", adminPassword)
+	b.open("/fax/" + w.list(fax.TrayOpen)[0].ID + "?fill=1")
+	w.watchPreviews(b)
+	b.press("[data-mark=signature]", "#signature canvas")
+	b.dragOver(mouse, "#signature canvas", [2]float64{.1, .8}, [2]float64{.3, .2}, [2]float64{.9, .5})
+	release := b.holdRequests("*/me/signature")
+	b.press("[data-sign=save]", "#signature [data-sign=save]:disabled")
+	b.awaitText("Saving your signature")
+	b.dragOver(mouse, ".mark-layer", [2]float64{.1, .1})
+	release()
+	w.awaitScript(b, `document.querySelector("#signature").open`, "false")
+
+	b.press("#fax-back", "#no-marks[open]")
+	b.checkAccessibility("the question about an unmarked form")
+	b.keys("\r") // returns to the form
+	w.awaitScript(b, `document.querySelector("#no-marks").open || document.querySelector("#marked").inert`, "false")
+	w.outgoing(0)
+
+	b.press("#fax-back", "#no-marks[open]")
+	b.press("#send-unchanged", ".toast .unsend")
+	if reply := w.outgoing(1)[0]; reply.Signed {
+		t.Errorf("the reply is %+v, want an unsigned one", reply)
+	}
+}
+
 // holdRequests delays the requests whose URL matches a pattern, until release is called.
 func (b *browser) holdRequests(pattern string) (release func()) {
 	b.t.Helper()

@@ -1,5 +1,6 @@
 // The dialog in which users draw or upload their signature.
-import { one, post, request } from "./page.js";
+import { all, one, post, request } from "./page.js";
+import { t } from "./text.js";
 
 const dialog = one("#signature");
 
@@ -12,7 +13,15 @@ export async function ensureSignature() {
   return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue === "saved"), { once: true }));
 }
 
+function showSaving(saving) {
+  one("[role=status]", dialog).textContent = saving ? t("Saving your signature…") : "";
+  one("canvas", dialog).inert = saving;
+  all("[data-sign]", dialog).forEach(button => { button.disabled = saving; });
+}
+
 async function save(image) {
+  const blank = one("[data-sign=save]", dialog).disabled;
+  showSaving(true);
   try {
     const response = await request("/upload", { method: "POST", body: image });
     if (!response.ok) throw new Error(await response.text());
@@ -20,6 +29,8 @@ async function save(image) {
     dialog.close("saved");
     if (one("#my-signature")) location.reload();
   } catch (e) { one(".error", dialog).textContent = e.message; }
+  showSaving(false);
+  one("[data-sign=save]", dialog).disabled = blank || !dialog.open;
 }
 
 if (dialog) {

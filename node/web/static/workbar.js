@@ -89,6 +89,9 @@ one(".chosen-pages")?.addEventListener("change", () => {
 // A mistake that the preview finds is corrected here, where the mark is.
 form.addEventListener("submit", async e => {
   e.preventDefault();
+  const question = one("#no-marks");
+  if (form.original.value && !form.marks.value && !question.open) return question.showModal();
+  question.close();
   clearTimeout(soon);
   form.inert = true;
   await writes.settled; // a typed comment decides whether the fax returns

@@ -64,13 +64,17 @@ func (s *Server) requireSignIn(handle handler) http.Handler {
 		if q.Method != http.MethodGet && !uploadPaths[q.URL.Path] {
 			q.Body = http.MaxBytesReader(w, q.Body, formLimit(q.URL.Path))
 		}
-		if q.URL.Path != eventsPath && q.Header.Get(backgroundHeader) == "" {
-			v.Active()
-		}
 		profile, _ := v.Profile(q.Context()) // without it, the browser chooses the locale
 		r := &request{Server: s, Request: q, Locale: localeOf(q, profile), w: w, visit: v, lastEvent: v.lastSeq()}
 		if r.Region = s.cfg.Country; s.cfg.CurrentCountry != nil {
 			r.Region = s.cfg.CurrentCountry()
+		}
+		if err := r.checkPageAccount(); err != nil {
+			s.writeError(w, q, r.Locale, err)
+			return
+		}
+		if q.URL.Path != eventsPath && q.Header.Get(backgroundHeader) == "" {
+			v.Active()
 		}
 		proceed := true
 		if r.grantsAccess() {

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"html/template"
+	"io"
 	"io/fs"
 	"net/http"
 	"path"
@@ -133,7 +134,11 @@ func (s *Server) write(w http.ResponseWriter, code int, screen string, page page
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(code)
-	_, _ = b.WriteTo(w) // fails only if the browser has disconnected
+	out := b.String()
+	if page.Me.Account != "" {
+		out = withAccountFields(out, page.Me.Account)
+	}
+	_, _ = io.WriteString(w, out) // fails only if the browser has disconnected
 }
 
 // titles holds the default titles of pages.

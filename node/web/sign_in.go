@@ -127,7 +127,7 @@ func (s *Server) signIn(w http.ResponseWriter, q *http.Request) {
 		s.renderSignIn(w, l, httpStatus(err), form)
 		return
 	}
-	s.setSessionCookie(w, q, v.Session().Token)
+	s.startSession(w, q, v)
 	if codes := v.Session().RecoveryCodes; len(codes) > 0 {
 		s.renderSignIn(w, l, http.StatusOK, signInForm{To: localURL(form.To), RecoveryCodes: codes})
 		return

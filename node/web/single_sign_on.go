@@ -97,7 +97,7 @@ func (s *Server) finishSignOn(w http.ResponseWriter, q *http.Request) {
 		s.failSignOn(w, q, to, err)
 		return
 	}
-	s.setSessionCookie(w, q, v.Session().Token)
+	s.startSession(w, q, v)
 	http.Redirect(w, q, localURL(to), http.StatusSeeOther)
 }
 

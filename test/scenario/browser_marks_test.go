@@ -424,7 +424,7 @@ func TestBrowserSlowFirstSignature(t *testing.T) {
 	w.outgoing(0)
 
 	b.press("#fax-back", "#no-marks[open]")
-	b.press("#send-unchanged", ".toast .unsend")
+	b.press("#send-unchanged", "#rows")
 	if reply := w.outgoing(1)[0]; reply.Signed {
 		t.Errorf("the reply is %+v, want an unsigned one", reply)
 	}

@@ -75,7 +75,7 @@ function connect(after) {
   const stream = new EventTarget(), script = "/static/stream-worker.js";
   const port = window.SharedWorker ? new SharedWorker(script, `${document.body.dataset.me} ${document.documentElement.lang}`).port : new Worker(script);
   port.onmessage = ({ data: { type, ...fields } }) => stream.dispatchEvent(new MessageEvent(type, fields));
-  port.postMessage({ after: Number(after) });
+  port.postMessage({ after: Number(after), me: document.body.dataset.me });
   stream.close = () => port.postMessage(null);
   return stream;
 }

@@ -79,6 +79,7 @@ export async function abortRequests() {
 // Only its refusal of a large body is final.
 export async function request(address, options = {}) {
   const headers = { "X-Requested-With": "fetch", ...options.headers }, timer = setTimeout(reportOverdue, overdueAfter);
+  headers["X-Page-Account"] = encodeURIComponent(document.body.dataset.me ?? ""); // see page_account.go
   const response = await fetch(address, { signal: requests.signal, ...options, headers }).finally(() => clearTimeout(timer));
   if (response.ok || response.headers.has("X-Faxmesh")) return response;
   if (response.status === 413) return new Response(t("The upload is too large for the proxy in front of this server. Ask your administrator to raise its size limit."), { status: 413 });

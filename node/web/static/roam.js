@@ -1,7 +1,7 @@
 // When the server of this page dies, the page goes on at another one, with all that was
 // typed. The news say where that can be, and bring what opens the session there.
 import { discardInput, exportStorage, importStorage, keepInput, keptInput } from "./kept-input.js";
-import { abortRequests, all, one, pendingUnsends, requestUnsend, retryKeys, sayFailure, setAddress } from "./page.js";
+import { abortRequests, all, one, pendingUnsends, request, requestUnsend, retryKeys, sayFailure, setAddress } from "./page.js";
 import { t } from "./text.js";
 
 const made = (tag, set = {}) => Object.assign(document.createElement(tag), set);
@@ -72,8 +72,12 @@ let signingOut = false;
 addEventListener("submit", e => { signingOut = !e.defaultPrevented && e.target.matches("[action='/sign-out']"); });
 
 // signInAgain reloads a page whose session has ended. Its input returns when the same account signs in.
-function signInAgain() {
+// If another account has signed in already, nothing of the page is kept, not even its address.
+async function signInAgain() {
+  const options = { method: "HEAD", headers: { "X-Unasked": "1" }, signal: AbortSignal.timeout(patience) };
+  const response = await request("/me", options).catch(() => null);
   if (signingOut) return;
+  if (response?.headers.has("X-Other-Account")) return location.replace("/");
   const chosen = one(".row > [aria-current]");
   if (chosen && (one(".comments input")?.value || one("dialog[open]"))) setAddress(chosen.href); // otherwise the list opens its newest fax
   keepInput({ ...pack().typed, place: location.pathname + location.search, files: [], reloaded: true });

@@ -1,16 +1,16 @@
 // A shared worker that relays one event stream to all tabs of a browser. To subscribe, a tab sends
-// {after}, the number of the last event that its page reflects. To unsubscribe, it sends null.
+// {after, me}: the number of the last event that its page reflects, and its account. To unsubscribe, it sends null.
 // A browser without shared workers runs one for each tab.
 const maxRecent = 256, retryDelay = 2000, maxSilence = 12000;
 const tabs = new Map(); // port -> after
-let stream, recent, failover;
+let stream, recent, failover, account;
 
 function deliver(port, event) {
   if (!event.numbered || Number(event.lastEventId) > tabs.get(port)) port.postMessage(event);
 }
 
 function connect(after) {
-  const mine = stream = new EventSource("/news?after=" + after);
+  const mine = stream = new EventSource("/news?" + new URLSearchParams({ after, "page-account": account }));
   recent = [];
   failover = null;
   let last = "", watchdog;
@@ -49,6 +49,7 @@ function serve(port) {
       return;
     }
     tabs.set(port, data.after);
+    account = data.me ?? "";
     if (!stream || stream.readyState === EventSource.CLOSED) return connect(data.after);
     for (const event of recent) deliver(port, event);
     if (failover) deliver(port, failover);

@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
 func withMarks(t *testing.T) (*Desk, *testCluster) {
@@ -121,6 +122,24 @@ func TestRedactedFileIsNotStored(t *testing.T) {
 	}
 	if draft, err := clerk.Draft(ctx, "undone"); err != nil || len(draft.Fields) != 0 || len(draft.Documents) != 1 || draft.Documents[0].Document.Hash != j.Source.Hash {
 		t.Errorf("the draft of the undone fax is %+v, %v", draft, err)
+	}
+}
+
+// The draft would have the finished pages as an ordinary document, which a call sends without the warning.
+func TestUndoKeepsTheWarningOfAnIncompleteFax(t *testing.T) {
+	d, w := withMarks(t)
+	ctx, s := t.Context(), login(t, d, "clerk")
+	clerk, cut := d.VisitOf(s), incomplete("cut", "clerk")
+	cut.Fax = receiveLetter(t, w)
+	w.must(ledger.Receive{Fax: cut})
+	j, err := clerk.SubmitTold(ctx, fax.Order{ID: "reply", Number: "0301234567", Original: "cut", Upload: upload(t, d, s, "Note\n")}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	restore := fax.Draft{ID: "undone", Documents: []fax.DraftDocument{{Upload: "a"}}, Fields: []fax.DraftField{{Name: "original", Value: "cut"}}}
+	wantKind(t, "restoring the draft", clerk.Unsend(ctx, j.ID, &restore), fax.Conflict)
+	if j, err = clerk.Job(ctx, j.ID); err != nil || j.State != fax.Cancelled || len(forwarded.Inherited(j.Notes)) != 1 {
+		t.Errorf("the undone fax is %+v, %v", j, err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
 // sendTime returns the earliest time at which a new job for o may be dialled. It allows for
@@ -96,6 +97,9 @@ func (s Sending) stopUndialled(ctx context.Context, j fax.Job) (err error) {
 func (s Sending) restoreDraft(ctx context.Context, a fax.Account, d fax.Draft, j fax.Job) (err error) {
 	if d.Preparers, _, err = s.Ledger.Preparers(j.ID); err != nil {
 		return err
+	}
+	if len(d.Documents) > 0 && len(forwarded.Inherited(j.Notes)) > 0 { // see flattened
+		return fax.Errorf(fax.Conflict, "it would lose the warning about the received pages")
 	}
 	stored := j.Sources()
 	if d = flattened(d); len(d.Documents) > len(stored) {

@@ -157,14 +157,14 @@ func TestRuleMatchesSubaddress(t *testing.T) {
 	}
 }
 
-func TestRuleOfRemovedAuthorRaisesAlarm(t *testing.T) {
+func TestRuleOfBlockedAuthorRaisesAlarm(t *testing.T) {
 	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		if err := admin.AddAccount(testContext(t), "leaver", password, fax.Administrator); err != nil {
 			t.Fatal(err)
 		}
 		rule := fax.RoutingRule{Name: "home", Mail: []string{"leaver@example.org"}}
-		if err := errors.Join(w.login("north", "leaver").PutRoutingRule(testContext(t), rule), admin.DropAccount(testContext(t), "leaver")); err != nil {
+		if err := errors.Join(w.login("north", "leaver").PutRoutingRule(testContext(t), rule), admin.BlockAccount(testContext(t), "leaver")); err != nil {
 			t.Fatal(err)
 		}
 		source := fax.AlarmSource{Kind: fax.AlarmRule, Subject: "leaver"}

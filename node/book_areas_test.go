@@ -78,12 +78,20 @@ func TestAlarmListsEntriesWithoutArea(t *testing.T) {
 		if !held.NeedsArea() {
 			t.Errorf("an unattended fax is %s", held.State)
 		}
-		if j := must(admin.Direct(t.Context(), held.ID, fax.Queued))(t); j.State != fax.Queued || j.Reason != "" {
-			t.Errorf("the resumed fax is %s: %s", j.State, j.Reason)
-		}
 		now := e
 		now.Numbers = []fax.Reachable{{Number: "030 5550102", Kind: fax.FaxNumber}}
 		must(admin.EditBook(t.Context(), "", fax.EntryChange{Was: &e, Now: &now}))(t)
 		awaitAlarm(t, admin, source, false)
+
+		// The held fax still has the local number, which would get the area code of whoever releases it.
+		if _, err := admin.Direct(t.Context(), held.ID, fax.Queued); fax.KindOf(err) != fax.Conflict {
+			t.Errorf("resuming the fax returns %v", err)
+		}
+		if _, err := admin.ChangeJob(t.Context(), held.ID, fax.JobChange{Number: "5550102"}); fax.KindOf(err) != fax.Invalid {
+			t.Errorf("repeating the local number returns %v", err)
+		}
+		if j := must(admin.ChangeJob(t.Context(), held.ID, fax.JobChange{Number: "030 5550102"}))(t); j.State != fax.Queued {
+			t.Errorf("the corrected fax is %s: %s", j.State, j.Reason)
+		}
 	})
 }

@@ -21,7 +21,7 @@ const (
 	Failed     = "failed"     // a failed fax has not been resent
 	Stuck      = "stuck"      // a fax is due but has not been sent
 	Held       = "held"       // a fax is on hold
-	Asked      = "asked"      // a fax is on hold because an unexpected station answered
+	Asked      = "asked"      // a fax is on hold because an unexpected station answered, or its number lacks an area code
 	Unassigned = "unassigned" // a received fax is not assigned to anyone who would read it
 	Unread     = "unread"     // a received fax has not been read
 	Alarm      = "alarm"      // an alarm is active for a fault that no other value covers
@@ -115,7 +115,7 @@ func jobProblems(now fax.Millis, jobs []fax.Job, downNodes map[string]bool) (lis
 			if r := j.Resent; r != nil {
 				m.Text += fmt.Sprintf(" (resent to %s as %s, %s)", r.Number, r.ID, r.Outcome())
 			}
-		case j.Stranger != nil && j.State == fax.Held:
+		case j.Stranger != nil && j.State == fax.Held, j.NeedsArea():
 			m.What, m.Text = Asked, m.Text+": "+j.Reason
 		case j.State == fax.Held:
 			if m.What = Held; j.Reason != "" {

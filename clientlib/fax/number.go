@@ -104,7 +104,7 @@ type Doubt struct {
 
 // HeldForArea is the reason of a job whose number could be in several areas.
 var HeldForArea = DeclareMessage("held-for-area",
-	"The address book has no area code for this number. Change the number, or resume the fax to send it to %s.")
+	"The address book has no area code for this number. Change it to the complete number.")
 
 // NeedsArea reports whether j is held until its sender chooses the area of its number.
 func (j *Job) NeedsArea() bool { return j.State == Held && j.ReasonCode.Is(HeldForArea) }

@@ -61,6 +61,8 @@ type Item struct {
 	FaxRoom FaxRoom
 	// OptedOut is set if the contact accepts no faxes. It is not added, and an existing entry loses its fax numbers.
 	OptedOut bool
+
+	local map[string]string // the digits in the file of each local number that CheckNumbers has completed
 }
 
 // Group is an imported distribution list. Members holds the UIDs of its entries.
@@ -168,6 +170,7 @@ func MakeWith(entries []fax.Entry, groups []fax.BookGroup, f *File, newID func()
 	for i := range f.Items {
 		m.fit(&f.Items[i])
 	}
+	keepAreas(f.Items, entries)
 	known := m.match(f.Items, policy)
 	for i := range f.Items {
 		m.item(&f.Items[i], known[i])

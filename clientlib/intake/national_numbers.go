@@ -88,6 +88,7 @@ func (f *File) check(all []NationalNumber, convert func([]NationalNumber) error)
 		r := &in.Entry.Numbers[n.index]
 		if n.Problem == "" {
 			if n.Number != n.sent {
+				in.noteLocal(n.Number, fax.Digits(r.Number))
 				r.Number = n.Number
 			}
 			continue
@@ -101,6 +102,39 @@ func (f *File) check(all []NationalNumber, convert func([]NationalNumber) error)
 		e.Numbers = slices.DeleteFunc(e.Numbers, func(r fax.Reachable) bool { return r.Number == "" })
 	}
 	return nil
+}
+
+// noteLocal records the digits of a number that had no prefix before it was completed.
+func (in *Item) noteLocal(completed, digits string) {
+	if in.local == nil {
+		in.local = map[string]string{}
+	}
+	if strings.IndexAny(digits, "+0") != 0 {
+		in.local[completed] = digits
+	}
+}
+
+// keepAreas gives each local number the area code that it has in the entry of the same name or UID, which
+// another site may have imported.
+func keepAreas(items []Item, entries []fax.Entry) {
+	stored := map[string][]fax.Reachable{}
+	for _, e := range entries {
+		for _, key := range []string{nameOf(&e), e.UID} {
+			stored[key] = append(stored[key], e.Numbers...)
+		}
+	}
+	delete(stored, "")
+	for _, in := range items {
+		have := slices.Concat(stored[in.Entry.UID], stored[nameOf(&in.Entry)])
+		for i, n := range in.Entry.Numbers {
+			digits := in.local[n.Number]
+			same := func(r fax.Reachable) bool { return IsFax(r) && r.Number == n.Number }
+			extends := func(r fax.Reachable) bool { return IsFax(r) && strings.HasSuffix(fax.Digits(r.Number), digits) }
+			if at := slices.IndexFunc(have, extends); digits != "" && at >= 0 && !slices.ContainsFunc(have, same) {
+				in.Entry.Numbers[i].Number = have[at].Number
+			}
+		}
+	}
 }
 
 // faxNumbers returns the fax numbers of f, with the countries on which they depend. It warns once

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -56,6 +57,23 @@ func TestCheckNumbers(t *testing.T) {
 		err := f.CheckNumbers(server)
 		if got, _ := f.Items[0].Entry.FaxTo(); err != nil || got != c.want || (f.Omitted == 1) != (c.want == "") {
 			t.Errorf("%+v: %q, %v, %v", c, got, f.Faults, err)
+		}
+	}
+}
+
+func TestImportAtAnotherSiteKeepsTheArea(t *testing.T) {
+	inMunich := func(all []NationalNumber) error {
+		for i, n := range all {
+			all[i].Number = "+4989" + strings.TrimPrefix(fax.Digits(n.Number), "089")
+		}
+		return nil
+	}
+	have := []fax.Entry{{ID: "vera", Name: "Vera", Numbers: faxNumbers("+49305550102")}}
+	for number, wantSame := range map[string]bool{"555-01-02": true, "5550103": false, "0895550102": false} {
+		f := file(fax.Entry{Name: "Vera", Numbers: faxNumbers(number)})
+		err := f.CheckNumbers(inMunich)
+		if plan := Make(have, nil, f, nil); err != nil || (plan.Same == 1) != wantSame {
+			t.Errorf("importing %s plans %+v, %v", number, plan, err)
 		}
 	}
 }

@@ -338,6 +338,8 @@ func (c Direct) apply(d *delta) (*fax.Job, error) {
 		return &old.Job, fax.RewordedErrorf(fax.Conflict,
 			"job %[1]s was first submitted to %[4]s, which became unreachable and may have sent it; wait, or risk sending it twice with: faxmesh resume --anyway %[3]s",
 			c.Job, askedText(old.Asked), c.Job, strings.Join(old.Asked, ", "))
+	case c.State == fax.Queued && old.NeedsArea():
+		return &old.Job, fax.Errorf(fax.Conflict, "the number of fax %[1]s lacks its area code; give it with: faxmesh change %[1]s --to NUMBER", c.Job)
 	case old.State == c.State, c.State == fax.Cancelled && old.State.Running() && old.Reason != "":
 		return &old.Job, nil
 	case old.State.Ended():
@@ -358,9 +360,6 @@ func (c Direct) apply(d *delta) (*fax.Job, error) {
 		j.State = c.State
 		if c.State == fax.Queued {
 			d.acceptStation(&j, c)
-			if old.NeedsArea() {
-				j.Reason = ""
-			}
 			tell = fax.EventQueued
 		}
 	}

@@ -338,7 +338,7 @@ func (j *jobRecord) setTo(number string) {
 // holdForArea holds a queued job whose number, as typed, is among numbers.
 func (j *jobRecord) holdForArea(numbers []string) {
 	if j.State == fax.Queued && slices.Contains(numbers, j.Number) {
-		j.State, j.ReasonCode = fax.Held, fax.HeldForArea.With(j.Called())
+		j.State, j.ReasonCode = fax.Held, fax.HeldForArea.With()
 		j.Reason = j.ReasonCode.String()
 	}
 }

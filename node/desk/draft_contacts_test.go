@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 func wantDraftTo(t *testing.T, v *Visit, want string) fax.Draft {
@@ -59,6 +60,48 @@ func TestDraftFollowsItsContact(t *testing.T) {
 	if j, err := other.Submit(ctx, o); err != nil || j.State != fax.Queued {
 		t.Errorf("the confirmed draft is %s, %v", j.State, err)
 	}
+}
+
+func TestDraftFollowsAnyNotation(t *testing.T) {
+	for _, typed := range []string{"+49 341 4829175", "0341 4829175", "4829175"} {
+		d, _, _ := withBooks(t)
+		d.office.Numbers = leipzig
+		clerk, first := d.VisitOf(login(t, d, "clerk")), faxEntry("weber", "+493414829175")
+		editEntry(t, clerk, nil, first)
+		if err := clerk.SaveDraft(t.Context(), fax.Draft{ID: "draft", To: []fax.Recipient{{Number: typed, Name: "weber"}}}); err != nil {
+			t.Fatal(err)
+		}
+		editEntry(t, clerk, first, faxEntry("weber", "040 5550177"))
+		wantDraftTo(t, clerk, "040 5550177")
+	}
+}
+
+func TestDraftGetsTheAreaOfItsContact(t *testing.T) {
+	_, w, clerk := withOldEntry(t)
+	setOtherArea(w, "351")
+	if err := clerk.SaveDraft(t.Context(), fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "666 3177", Name: "weber"}}}); err != nil {
+		t.Fatal(err)
+	}
+	editEntry(t, clerk, faxEntry("weber", "666 3177"), faxEntry("weber", "0341 6663177"))
+	wantDraftTo(t, clerk, "0341 6663177")
+}
+
+// Release 0.9 stored drafts without links.
+func TestUnlinkedDraftAsksAboutItsContact(t *testing.T) {
+	d, w, _ := withBooks(t)
+	clerk, ctx := d.VisitOf(login(t, d, "clerk")), t.Context()
+	a, _, _ := w.ledger.Account("clerk")
+	editEntry(t, clerk, nil, faxEntry("weber", "0401"))
+	w.must(ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401", Name: "weber"}}}})
+	if all, err := clerk.Doubts(ctx, []string{"0401"}); err != nil || all != nil {
+		t.Errorf("an unchanged contact causes the questions %+v, %v", all, err)
+	}
+	editEntry(t, clerk, faxEntry("weber", "0401"), faxEntry("weber", "0402"))
+	if all, err := clerk.Doubts(ctx, []string{"0401"}); err != nil || len(all) != 1 || !slices.Equal(all[0].Choices, []string{"0402", "0401"}) {
+		t.Errorf("a corrected contact causes the questions %+v, %v", all, err)
+	}
+	_, err := clerk.Submit(ctx, fax.Order{ID: "draft", Number: "0401", Upload: upload(t, d, clerk.Session(), "PAGE one")})
+	wantKind(t, "sending without a choice", err, fax.Invalid)
 }
 
 func TestChangedContactRemovesSignature(t *testing.T) {

@@ -174,7 +174,10 @@ func TestSenderChoosesTheArea(t *testing.T) {
 	if j, err := clerk.Submit(ctx, order("chosen", there)); err != nil || j.State != fax.Queued || j.To != there {
 		t.Errorf("the fax with a choice is %s, to %s, %v", j.State, j.To, err)
 	}
-	if j, err := clerk.Submit(ctx, order("script")); err != nil || !j.NeedsArea() {
+	if j, err := clerk.Submit(ctx, order("national", "0351 6663177")); err != nil || j.State != fax.Queued || j.To != there {
+		t.Errorf("the fax with a choice in national form is %s, to %s, %v", j.State, j.To, err)
+	}
+	if j, err := clerk.Submit(ctx, order("script", "6663177")); err != nil || !j.NeedsArea() {
 		t.Errorf("the unattended fax is %s, %v", j.State, err)
 	}
 	if count, err := clerk.CountInbox(ctx); err != nil || count == (fax.InboxCount{}) {

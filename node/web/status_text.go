@@ -78,6 +78,16 @@ func stateBadge(j fax.Job, l *locale.Locale) badge {
 				Label:  l.T("Confirm and send"),
 			}
 		}
+		if j.NeedsArea() {
+			return badge{
+				Colour: "warn",
+				Sign:   "ask",
+				Text:   l.T("On hold"),
+				Head:   l.Message(j.ReasonCode, j.Reason),
+				Button: "number",
+				Label:  l.T("Correct the number"),
+			}
+		}
 		return badge{
 			Colour: "warn",
 			Sign:   "stop",

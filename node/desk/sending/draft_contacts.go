@@ -25,21 +25,40 @@ func (s Sending) linkContacts(ctx context.Context, a fax.Account, d, old fax.Dra
 	}
 	d.To, d.Contacts = slices.Clone(d.To), nil
 	for i, to := range d.To {
-		found, err := s.cfg.Books.Contacts(ctx, a, to.Number)
+		named, err := s.cfg.Books.ContactsNamed(ctx, a, to)
 		if err != nil {
 			return d, err
 		}
-		found = slices.Concat(found, old.Contacts, shown.Contacts) // these may be deleted, or in a colleague's book
-		at := slices.IndexFunc(found, func(c fax.Contact) bool { return c.Name == to.Name && c.Number == to.Number })
+		earlier := slices.Concat(old.Contacts, shown.Contacts) // these may be deleted, or in a colleague's book
+		link := s.linkOf(to, named, earlier)
 		isName := strings.IndexFunc(to.Number, unicode.IsLetter) == 0 && !phone.Meant(to.Number)
-		switch {
-		case at >= 0 && s.Ledger.Supports(ledger.Revision10):
-			d.Contacts = append(d.Contacts, found[at])
-		case at < 0 && !isName && d.Signature == "": // a signature covers the numbers as written
+		if link == nil && !isName && d.Signature == "" { // a signature covers the numbers as written
 			d.To[i].Number = numbering.WithArea(s.Numbers, to.Number)
+			link = s.linkOf(d.To[i], named, nil)
+		}
+		if link != nil && s.Ledger.Supports(ledger.Revision10) {
+			d.Contacts = append(d.Contacts, *link)
 		}
 	}
 	return d, nil
+}
+
+// linkOf returns the first of the named entries that has the number of to, or else its earlier link, or nil.
+func (s Sending) linkOf(to fax.Recipient, named, earlier []fax.Contact) *fax.Contact {
+	for _, c := range named {
+		c.Number = to.Number
+		if _, changed, err := s.currentNumbers(c); !changed && err == nil {
+			return &c
+		}
+	}
+	if i := slices.IndexFunc(earlier, isLinkOf(to)); i >= 0 {
+		return &earlier[i]
+	}
+	return nil
+}
+
+func isLinkOf(to fax.Recipient) func(fax.Contact) bool {
+	return func(c fax.Contact) bool { return c.Name == to.Name && c.Number == to.Number }
 }
 
 // followContacts returns d with the new number of each contact that has exactly one. For other changes the
@@ -65,11 +84,20 @@ func (s Sending) followContacts(d fax.Draft) (fax.Draft, error) {
 }
 
 // currentNumbers returns the fax numbers of a contact, and whether the linked one is no longer among them.
+// A local number has changed once the entry has an area code, whichever that is.
 func (s Sending) currentNumbers(c fax.Contact) (numbers []string, changed bool, err error) {
 	numbers, err = s.cfg.Books.FaxNumbers(c)
-	linked, _ := s.Numbers.Read(c.Number) // sending reports the error
-	return numbers, !slices.ContainsFunc(numbers, func(number string) bool {
-		canonical, err := s.Numbers.Read(number)
-		return number == c.Number || err == nil && canonical == linked
-	}), err
+	if numbering.WithArea(s.Numbers, c.Number) != c.Number {
+		return numbers, !slices.ContainsFunc(numbers, func(n string) bool { return fax.Digits(n) == fax.Digits(c.Number) }), err
+	}
+	return numbers, !s.includes(numbers, c.Number), err
+}
+
+// includes reports whether number is among numbers, in any notation.
+func (s Sending) includes(numbers []string, number string) bool {
+	wanted, _ := s.Numbers.Read(number) // sending reports the error
+	return slices.ContainsFunc(numbers, func(n string) bool {
+		canonical, err := s.Numbers.Read(n)
+		return n == number || err == nil && canonical == wanted
+	})
 }

@@ -15,7 +15,7 @@ import (
 // Reasons why the sender must choose a number.
 var (
 	entryLacksArea = fax.DeclareMessage("number-without-area", "%s has no area code in the address book entry %s.")
-	contactChanged = fax.DeclareMessage("number-contact-changed", "%s is no longer the fax number of %s in the address book.")
+	contactChanged = fax.DeclareMessage("number-contact-changed", "%s is not the fax number of %s in the address book.")
 )
 
 func newChoice(code fax.MessageCode, c fax.Contact, numbers []string) *fax.Doubt {
@@ -31,28 +31,69 @@ func (s Sending) areas() numbering.Areas {
 // choices returns, for each number, the choice that its sender must make, or nil.
 func (s Sending) choices(ctx context.Context, a fax.Account, numbers []string) ([]*fax.Doubt, error) {
 	drafts, err := s.Ledger.Drafts(a)
-	linked := map[string][]fax.Contact{}
+	linked, named := map[string][]fax.Contact{}, map[string]fax.Recipient{}
 	for _, d := range drafts {
 		for _, c := range d.Contacts {
 			linked[c.Number] = append(linked[c.Number], c)
 		}
+		for _, to := range d.To {
+			if to.Name != "" {
+				named[to.Number] = to
+			}
+		}
 	}
 	all := make([]*fax.Doubt, len(numbers))
 	for i := 0; i < len(numbers) && err == nil; i++ {
-		all[i], err = s.choice(ctx, a, numbers[i], linked[numbers[i]])
+		all[i], err = s.choice(ctx, a, numbers[i], named[numbers[i]], linked[numbers[i]])
 	}
 	return all, err
 }
 
-// choice is choices for one number. linked holds its contacts in the caller's drafts.
-func (s Sending) choice(ctx context.Context, a fax.Account, number string, linked []fax.Contact) (*fax.Doubt, error) {
+// choice is choices for one number. to and linked are its recipient and its contacts in the caller's drafts, if any.
+// A recipient without a link, as in a draft of release 0.9, is compared with the entries of its name.
+func (s Sending) choice(ctx context.Context, a fax.Account, number string, to fax.Recipient, linked []fax.Contact) (*fax.Doubt, error) {
+	named, err := s.namedNumbers(ctx, a, to)
+	if err != nil {
+		return nil, err
+	}
 	for _, c := range linked {
 		current, changed, err := s.currentNumbers(c)
+		if len(current) == 0 { // the contact may have been added again
+			current = slices.DeleteFunc(named, func(n string) bool { return n == number })
+		}
 		if changed || err != nil {
 			return newChoice(contactChanged, c, append(current, number)), err
 		}
 	}
+	if len(linked) == 0 && len(named) > 0 && !s.includes(named, number) {
+		return newChoice(contactChanged, fax.Contact{Name: to.Name, Number: number}, append(named, number)), nil
+	}
 	return s.areaChoice(ctx, a, number, linked)
+}
+
+// namedNumbers returns the fax numbers of the entries that have the name of to.
+func (s Sending) namedNumbers(ctx context.Context, a fax.Account, to fax.Recipient) (all []string, err error) {
+	contacts, err := s.cfg.Books.ContactsNamed(ctx, a, to)
+	for _, c := range contacts {
+		numbers, err := s.cfg.Books.FaxNumbers(c)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, numbers...)
+	}
+	return all, err
+}
+
+// chosen returns the choice of d that confirmed has, or "". Any notation with the area code counts.
+func (s Sending) chosen(d *fax.Doubt, confirmed []string) string {
+	complete := slices.DeleteFunc(slices.Clone(confirmed), func(n string) bool { return numbering.WithArea(s.Numbers, n) != n })
+	number := d.Chosen(confirmed)
+	for _, choice := range d.Choices {
+		if number == "" && s.includes(complete, choice) {
+			number = choice
+		}
+	}
+	return number
 }
 
 // areaChoice returns a choice if number could be in several areas, and is in an address book of a or in linked.
@@ -75,12 +116,20 @@ func (s Sending) chosenNumber(ctx context.Context, a fax.Account, number string,
 	all, err := s.choices(ctx, a, []string{number})
 	switch d := all[0]; {
 	case err != nil || d == nil:
-	case d.Chosen(confirmed) != "":
-		return d.Chosen(confirmed), nil
+	case s.chosen(d, confirmed) != "":
+		return s.chosen(d, confirmed), nil
 	case d.WhyCode.Is(entryLacksArea):
 		return "", errUnchosen(d)
 	}
 	return number, err
+}
+
+// checkAreaChosen refuses a correction of j that leaves open the area for which j is held.
+func (s Sending) checkAreaChosen(j fax.Job, number string) error {
+	if readings, certain := s.areas().Readings(number); j.NeedsArea() && readings != nil && !certain {
+		return fax.Errorf(fax.Invalid, "the number needs its area code; enter one of these: %s", phone.Mask(strings.Join(readings, ", ")))
+	}
+	return nil
 }
 
 func errUnchosen(d *fax.Doubt) error {
@@ -104,7 +153,7 @@ func (s Sending) applyChoices(ctx context.Context, r *request) (warnings []strin
 			continue
 		}
 		var j fax.Job
-		switch chosen := d.Chosen(r.Confirm); {
+		switch chosen := s.chosen(d, r.Confirm); {
 		case chosen != "" && r.to != nil:
 			r.to[i].Number = chosen
 		case chosen != "":

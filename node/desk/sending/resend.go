@@ -1,6 +1,7 @@
 package sending
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -200,7 +201,7 @@ func (s Sending) ChangeJob(ctx context.Context, id string, c fax.JobChange) (fax
 			return fax.Job{}, err
 		}
 		next := fax.Job{Fax: j.Fax}
-		if err := s.Number(&next, c.Number); err != nil {
+		if err := cmp.Or(s.checkAreaChosen(j, c.Number), s.Number(&next, c.Number)); err != nil {
 			return fax.Job{}, err
 		}
 		if change.Notes, err = s.checkRecipients(ctx, a, []fax.Job{next}, c.Confirm); err != nil {

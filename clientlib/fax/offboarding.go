@@ -36,17 +36,18 @@ const (
 	RefDeputies ReferenceKind = "deputies"
 	// RefUnstaffed lists the departments in which only the account works. See Offboarding.Join.
 	RefUnstaffed ReferenceKind = "unstaffed"
+	// RefDestinations lists destinations for filing. Those that mail to a leaver get no more papers.
+	RefDestinations ReferenceKind = "destinations"
 )
 
 // The kinds of reference that only a removal lists.
 const (
-	RefMembers      ReferenceKind = "members"      // the members of a department
-	RefManagers     ReferenceKind = "managers"     // helpdesks that manage a department, and applications that send for it
-	RefDestinations ReferenceKind = "destinations" // destinations for filing
-	RefDeliveries   ReferenceKind = "deliveries"   // pending papers and prints, by fax
-	RefCovers       ReferenceKind = "covers"       // cover pages
-	RefSettings     ReferenceKind = "settings"     // stored settings
-	RefBlockers     ReferenceKind = "blockers"     // the servers and rules that prevent the removal of a site
+	RefMembers    ReferenceKind = "members"    // the members of a department
+	RefManagers   ReferenceKind = "managers"   // helpdesks that manage a department, and applications that send for it
+	RefDeliveries ReferenceKind = "deliveries" // pending papers and prints, by fax
+	RefCovers     ReferenceKind = "covers"     // cover pages
+	RefSettings   ReferenceKind = "settings"   // stored settings
+	RefBlockers   ReferenceKind = "blockers"   // the servers and rules that prevent the removal of a site
 )
 
 // ReferenceKinds returns all kinds of reference, in display order.

@@ -214,5 +214,11 @@ func (l *leaver) list() (found dependents) {
 			found.add(kind, ref.Reference)
 		}
 	}
+	addresses := l.d.ownAddresses(l.account)
+	for _, t := range all[filingDestinationRecord](l.d, inFilingDestinations) {
+		if t.Kind == fax.KindMail && fax.Names(addresses, t.Address) {
+			found.add(fax.RefDestinations, fax.Reference{Name: t.Name, Detail: t.Address})
+		}
+	}
 	return found
 }

@@ -52,18 +52,9 @@ func (l *Ledger) Dependents(kind fax.ObjectKind, name string) ([]fax.ReferenceLi
 }
 
 func (found *dependents) addOfAccount(d *delta, name string) error {
-	r, err := d.account(name)
-	if err != nil {
-		return err
-	}
 	*found = d.leaver(Offboard{Name: name}).list()
-	addresses := d.ownAddresses(r)
-	for _, t := range all[filingDestinationRecord](d, inFilingDestinations) {
-		if t.Kind == fax.KindMail && fax.Names(addresses, t.Address) {
-			found.add(fax.RefDestinations, fax.Reference{Name: t.Name, Detail: t.Address})
-		}
-	}
-	return nil
+	_, err := d.account(name)
+	return err
 }
 
 func (found *dependents) addOfDepartment(d *delta, name string) error {

@@ -137,7 +137,7 @@ func TestRemovalFollowsEveryReference(t *testing.T) {
 				inWebhooks:           "is suspended until somebody takes it over",
 				inDeliveries:         "fail, because of LeaversAddress",
 				inDeliveryIndex:      "indexes those deliveries",
-				inFilingDestinations: "gets no paper, because of RemovedAddress",
+				inFilingDestinations: "gets no paper, because of LeaversAddress",
 			},
 			inherited: "webhooks: private",
 		},
@@ -202,10 +202,9 @@ func TestRemovalFollowsEveryReference(t *testing.T) {
 // checkNothingDelivers checks the references that the removal of an object of configured has left, and what must stay.
 func checkNothingDelivers(t *testing.T, l *Ledger, kind fax.ObjectKind) {
 	left, _ := l.LeaversAddress("Quentin@example.org")
-	removed, _ := l.RemovedAddress("quentin@example.org")
 	sender, _ := l.MailSenderOrDomain("quentin@example.org")
 	suspended, _ := l.OrphanedDestinations()
-	if got, want := []bool{left, removed, sender == "", len(suspended) == 1}, kind == fax.ObjectAccount; slices.Contains(got, !want) {
+	if got, want := []bool{left, sender == "", len(suspended) == 1}, kind == fax.ObjectAccount; slices.Contains(got, !want) {
 		t.Errorf("the address and the webhook have ended: %v, want %t", got, want)
 	}
 	if j, _ := l.Job("local"); (j.State == fax.Held) != (kind == fax.ObjectSite) {

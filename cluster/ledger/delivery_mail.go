@@ -29,12 +29,16 @@ func (c PutMailAccount) apply(d *delta) (*fax.Job, error) {
 		return nil, errVisitor(r.Account.Name)
 	}
 	m.Account = r.Account.Name
+	former := orZero(load[fax.MailAccount](d, inMailAccounts, fax.Fold(m.Account))).Address
 	d.dropMailAccount(m.Account)
 	if m.Address != "" {
 		if err := d.addMailAccount(m); err != nil {
 			return nil, err
 		}
 		detail = fmt.Sprintf("%s; senders %s; notify %v; link %t", m.Address, list(m.SenderAddresses()), m.Notify, m.Link)
+	}
+	if !strings.EqualFold(former, m.Address) {
+		d.noteFormerAddress(former)
 	}
 	if r.Sync != nil && r.Sync.SuspendedMail != nil { // superseded by this command
 		r.Sync.SuspendedMail = nil

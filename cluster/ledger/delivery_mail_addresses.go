@@ -104,20 +104,13 @@ func (d *delta) endRulesAndAddresses(r *accountRecord, s stamp) error {
 	return nil
 }
 
-// readmitAddresses lets addresses get mail again, because an administrator has chosen them since their account was removed.
+// readmitAddresses lets addresses get mail again, because an administrator has confirmed them since their account was removed.
 func (d *delta) readmitAddresses(addresses ...string) {
 	for _, address := range addresses {
 		if key := removedAddressKey(address); d.has(inMeta, key) {
 			d.delete(inMeta, key)
 		}
 	}
-}
-
-// RemovedAddress reports whether a mail address was that of a removed account, and is nobody's now.
-func (l *Ledger) RemovedAddress(address string) (bool, error) {
-	return query(l.view, func(d *delta) bool {
-		return d.has(inMeta, removedAddressKey(address)) && len(d.accountsWith(address)) == 0
-	})
 }
 
 // LeaversAddress reports whether a mail address belongs to a disabled or removed account, and to no enabled one.

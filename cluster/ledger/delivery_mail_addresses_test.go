@@ -56,3 +56,35 @@ func TestAddressFromTheDirectory(t *testing.T) {
 		t.Errorf("after the handover the rule is %q", rule)
 	}
 }
+
+func TestRulesAskAboutFormerAddresses(t *testing.T) {
+	const address = "lea@example.com"
+	rule := PutRoutingRule{Rule: fax.RoutingRule{Name: "copy", Mail: []string{address}}}
+	remove := DropAccount{Name: "lea", Hold: true}
+	for name, c := range map[string]struct {
+		steps       []Command
+		asks, stops bool
+	}{
+		"options changed":    {[]Command{mailTo("lea", fax.MailSent)}, false, false},
+		"address removed":    {[]Command{PutMailAccount{Mail: fax.MailAccount{Account: "lea"}}, remove}, true, false},
+		"address changed":    {[]Command{PutMailAccount{Mail: fax.MailAccount{Account: "lea", Address: "new@example.com"}}, remove}, true, false},
+		"account removed":    {[]Command{remove}, false, true},
+		"rule applied again": {[]Command{remove, rule}, true, true},
+	} {
+		l := fresh(t)
+		for _, step := range append([]Command{FinishUpgrade{Level: Revision10}, account("lea", fax.Individual), mailTo("lea"), rule}, c.steps...) {
+			must(t, l, step)
+		}
+		check := func(asks, stops bool) {
+			t.Helper()
+			asked, _ := l.UnconfirmedAddresses()
+			if left, _ := l.LeaversAddress(address); (len(asked) > 0) != asks || left != stops {
+				t.Errorf("%s: the alarm asks about %q, and the mail is stopped: %t", name, asked, left)
+			}
+		}
+		check(c.asks, c.stops)
+		must(t, l, SetAlarm{Source: UnconfirmedAddressesAlarm, ID: "a1", Text: "addresses"})
+		must(t, l, AcknowledgeAlarm{ID: "a1"})
+		check(false, c.stops && !c.asks)
+	}
+}

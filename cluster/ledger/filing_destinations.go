@@ -44,7 +44,8 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 	if err := cmp.Or(fax.CheckName("destination", r.Name), err); err != nil {
 		return nil, err
 	}
-	switch old, _ := d.filingDestination(r.Name); {
+	old, _ := d.filingDestination(r.Name)
+	switch {
 	case old != nil && !c.Replace:
 		return nil, fax.Errorf(fax.Exists, "the destination %q already exists", old.Name)
 	case old != nil:
@@ -62,7 +63,9 @@ func (c PutFilingDestination) apply(d *delta) (*fax.Job, error) {
 		r.Users = append(r.Users, department.owner())
 	}
 	d.store(inFilingDestinations, fax.Fold(r.Name), r)
-	d.readmitAddresses(r.Address)
+	if old == nil || old.Address != r.Address {
+		d.readmitAddresses(r.Address)
+	}
 	detail := r.Kind + " " + r.Webhook().Address
 	if !r.Everybody {
 		detail += ofDepartments(namesOfDepartments(departments))

@@ -43,10 +43,8 @@ type routingRecord struct {
 	fax.RoutingRule `msgpack:",inline"`
 	Author          owner `msgpack:"au"` // the account that last saved the rule
 
-	// The upgrade to Revision10 sets these fields, and saving the rule clears them. See noteInheritedRules.
-
-	Unconfirmed []string `msgpack:"uc,omitempty"` // those of Mail that belonged to no account
-	Exempt      bool     `msgpack:"ex,omitempty"` // the author had left already; see ruleSuspended
+	Unconfirmed []string `msgpack:"uc,omitempty"` // those of Mail that may be a leaver's; see UnconfirmedAddresses
+	Exempt      bool     `msgpack:"ex,omitempty"` // the author had left before Revision10; see ruleSuspended
 }
 
 // keyRuleOrder is the key, in the meta bucket, of a ruleOrder.
@@ -126,9 +124,11 @@ func (c PutRoutingRule) apply(d *delta) (*fax.Job, error) {
 		d.placeRule(key, r.Place)
 	}
 	r.Place = 0
-	author, _, _ := strings.Cut(c.By, "/") // without the name of an API token
-	d.store(inRouting, key, routingRecord{RoutingRule: r, Author: d.owner(author)})
-	d.readmitAddresses(r.Mail...)
+	author, _, _ := strings.Cut(c.By, "/")                // without the name of an API token
+	removed := filter(r.Mail, func(address string) bool { // as when an old configuration file is applied
+		return d.has(inMeta, removedAddressKey(address)) && len(d.accountsWith(address)) == 0
+	})
+	d.store(inRouting, key, routingRecord{RoutingRule: r, Author: d.owner(author), Unconfirmed: removed})
 	detail := r.Conditions() + ": " + r.Actions()
 	d.record(stamp{c.By, c.Node, c.At}.entry("set-routing-rule", r.Name, detail), d.accountsNamed(r.Accounts...)...)
 	return nil, d.releaseRuleMail(stamp{c.By, c.Node, c.At})

@@ -67,17 +67,32 @@ func (d *delta) noteInheritedRules() {
 	}
 }
 
+// noteFormerAddress marks an address that an account has given up in the rules that mail to it. A later removal of
+// the account would not find them.
+func (d *delta) noteFormerAddress(address string) {
+	if address == "" || !d.usesRevision10() {
+		return
+	}
+	for _, r := range all[routingRecord](d, inRouting) {
+		if fax.Names(r.Mail, address) && len(d.accountsWith(address)) == 0 {
+			r.Unconfirmed = append(r.Unconfirmed, address)
+			d.store(inRouting, fax.Fold(r.Name), r)
+		}
+	}
+}
+
 func (d *delta) confirmAddresses() {
 	for _, r := range all[routingRecord](d, inRouting) {
 		if len(r.Unconfirmed) > 0 {
+			d.readmitAddresses(r.Unconfirmed...)
 			r.Unconfirmed = nil
 			d.store(inRouting, fax.Fold(r.Name), r)
 		}
 	}
 }
 
-// UnconfirmedAddresses returns the sorted addresses that belonged to no account at the upgrade to Revision10,
-// and whose rules nobody has saved since.
+// UnconfirmedAddresses returns the sorted addresses in rules that may be a leaver's: those that belonged to no account
+// at the upgrade to Revision10, that an account has given up, or that were a removed account's when the rule was saved.
 func (l *Ledger) UnconfirmedAddresses() (addresses []string, err error) {
 	rules, err := readAll[routingRecord](l, inRouting)
 	for _, r := range rules {

@@ -25,7 +25,7 @@ func RuleFaults(orphans map[string][]string) (faults []Condition) {
 	return faults
 }
 
-// AddressFaults returns a fault that asks about the mail addresses of rules from an earlier release, if there are any.
+// AddressFaults returns a fault that asks about the mail addresses of rules that may be a leaver's, if there are any.
 func AddressFaults(addresses []string) []Condition {
 	if len(addresses) == 0 {
 		return nil

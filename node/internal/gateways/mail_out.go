@@ -138,11 +138,7 @@ func (s *Mailer) mailKind(ctx context.Context, companions []fax.Delivery) delive
 // composeMail returns the content of the mail for a delivery.
 func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Location) (m mailout.Message, err error) {
 	if a.Paper != nil {
-		removed, err := s.Cluster.Ledger().RemovedAddress(a.Target().Address)
-		if removed {
-			return m, delivery.Permanent(errors.New("the address belongs to a removed account; check the destination, and save it again"))
-		}
-		return mailout.Filed(*a.Paper, a.Subject, zone), err
+		return mailout.Filed(*a.Paper, a.Subject, zone), s.checkEnabled(fax.Event{}, a.Target().Address)
 	}
 	e, link := a.Event.Event, ""
 	if err := s.checkEnabled(e, a.Target().Address); err != nil {

@@ -167,6 +167,8 @@ func referenceDetail(kind fax.ReferenceKind, r fax.Reference) string {
 		return "needs another deputy"
 	case kind == fax.RefUnstaffed:
 		return "has no other member who can work"
+	case kind == fax.RefDestinations && r.Detail != "":
+		return "needs another address than " + r.Detail
 	case r.Departments == "":
 		return r.Detail
 	case kind == fax.RefReceived:

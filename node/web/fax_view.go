@@ -26,6 +26,7 @@ type faxView struct {
 	Sender         senderLinks        // of a received fax
 	Reschedule     *timeForm          // nil if the send time cannot be changed
 	Number         string             // of the recipient, or of the sender of a received fax
+	dialled        string             // the international form of a recipient's Number, if that differs
 	Address        string             // URL to return to after a form; "" for the referring page
 	Part           *partNote          // if the fax is a part of another
 	Order          *orderView         // if the view summarizes an order
@@ -81,7 +82,8 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	if err != nil {
 		return nil, err
 	}
-	if name := r.lookUpNames([]string{p.Number})[p.Number]; name != "" && p.Number != "" && name != p.Name {
+	number := cmp.Or(p.dialled, p.Number)
+	if name := r.lookUpNames([]string{number})[number]; name != "" && p.Number != "" && name != p.Name {
 		p.Name, p.Line = name, appendNumber(p.Line, r.InlinePhone(p.Number))
 	}
 	if p.Received && p.Title == "" {
@@ -191,6 +193,7 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 		ID:       j.ID,
 		Name:     l.Phone(j.Number),
 		Number:   j.Number,
+		dialled:  j.InternationalNumber(),
 		State:    jobBadge(j, l),
 		Pages:    sheets("/fax/"+j.ID, j.Fax.Pages),
 		Total:    j.Fax.Pages,

@@ -178,10 +178,11 @@ func (r *request) receivedRow(f fax.ReceivedFax) row {
 }
 
 func (r *request) jobRow(j fax.Job) row {
+	number := cmp.Or(j.InternationalNumber(), j.Number) // the typed one may be local to another site
 	x := row{
 		ID:          j.ID,
-		Number:      j.Number,
-		shownNumber: r.Phone(cmp.Or(j.InternationalNumber(), j.Number)),
+		Number:      number,
+		shownNumber: r.Phone(number),
 		More:        r.T("%d page|%d pages", j.Fax.Pages),
 		New:         j.Unseen && j.State.Drawer() != fax.Sent,
 		Labels:      j.Labels,

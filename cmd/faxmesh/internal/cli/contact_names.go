@@ -37,8 +37,16 @@ func (a *App) LookupNames(ctx context.Context, c *clientlib.Client, numbers ...s
 	return who
 }
 
-func (n ContactNames) Label(number string) string {
-	if name := n[number]; name != "" {
+// dialled returns the number by which a job's receiver is looked up. The typed one may be local to another site.
+func dialled(j fax.Job) string { return cmp.Or(j.InternationalNumber(), j.Number) }
+
+// JobLabel returns the number of j as typed, with the name of its receiver.
+func (n ContactNames) JobLabel(j fax.Job) string { return withName(j.Number, n[dialled(j)]) }
+
+func (n ContactNames) Label(number string) string { return withName(number, n[number]) }
+
+func withName(number, name string) string {
+	if name != "" {
 		return number + " (" + name + ")"
 	}
 	return number
@@ -67,7 +75,7 @@ func Senders(list []fax.ReceivedFax) (numbers []string) {
 
 func CalledNumbers(jobs []fax.Job) (numbers []string) {
 	for _, j := range jobs {
-		numbers = append(numbers, j.Number)
+		numbers = append(numbers, dialled(j))
 	}
 	return numbers
 }

@@ -56,7 +56,7 @@ func (a *app) statusCommand() *cobra.Command {
 					if job.Tally != nil {
 						return a.showOrder(cmd.Context(), c, job, asJSON)
 					}
-					return a.showJob(job, asJSON, a.LookupNames(cmd.Context(), c, job.Number))
+					return a.showJob(job, asJSON, a.LookupNames(cmd.Context(), c, cli.CalledNumbers([]fax.Job{job})...))
 				}
 				var jobs []fax.Job
 				err := c.EachJob(cmd.Context(), filter, func(j fax.Job) error {
@@ -114,7 +114,7 @@ func (a *app) showJobs(jobs []fax.Job, all bool, w cli.Preferences, who cli.Cont
 		if j.Tally != nil && j.State != fax.Done {
 			state, confirmed = j.Tally.String()+cutOffText(j), fmt.Sprint(j.Fax.Pages)
 		}
-		row := []string{j.ID, state, confirmed, who.Label(j.Number) + cli.ResolvedOf(j), cli.FormatTime(j.Submitted)}
+		row := []string{j.ID, state, confirmed, who.JobLabel(j) + cli.ResolvedOf(j), cli.FormatTime(j.Submitted)}
 		if all {
 			row = append(row, j.Owner)
 		}
@@ -138,7 +138,7 @@ func (a *app) showJob(j fax.Job, asJSON bool, who cli.ContactNames) error {
 	a.PrintFields([][2]string{
 		{"Fax", j.ID},
 		{"Title", j.Title},
-		{"To", who.Label(j.Number) + cli.ResolvedOf(j) + cli.ExtensionOf(j)},
+		{"To", who.JobLabel(j) + cli.ResolvedOf(j) + cli.ExtensionOf(j)},
 		{"From", j.Owner},
 		{"State", string(j.State)},
 		{"Reason", j.Reason},

@@ -12,7 +12,8 @@ import (
 const diskCheckInterval = 10 * time.Second
 
 var soleCopy = fax.DeclareMessage("sole-copy",
-	"all data is on one disk, because there is no second server and no backup on another disk; run faxmeshd backup-folder, or add a server")
+	"all data is on one disk, because there is no second server and no backup on another disk; "+
+		"choose a backup passphrase and run faxmeshd backup-folder, or add a server")
 
 // WatchDisk reports a fault while this node is the only member and its backup folder is not on another disk
 // than the data directory dir. It returns when ctx is done, unless the folder's network share hangs.

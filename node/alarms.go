@@ -21,6 +21,7 @@ func (n *Node) openMonitor() {
 		Undelivered:       n.lines.Undelivered,
 		Expiries:          n.expiries,
 		LeavesQuorumAlarm: func() bool { return n.mailer != nil && n.mailer.LeavesQuorumAlarm() },
+		BookFaults:        n.bookAreas.Faults,
 		Inactive:          n.inactive != "",
 		Log:               n.log,
 	})

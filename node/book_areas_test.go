@@ -66,11 +66,6 @@ func TestAlarmListsEntriesWithoutArea(t *testing.T) {
 	withEntryWithoutArea(t, "89", func(t *testing.T, w *testCluster, e fax.Entry) {
 		admin := w.login("north", "admin")
 		source := fax.AlarmSource{Kind: fax.AlarmSettings, Subject: "address-books"}
-		for name, n := range w.nodes {
-			if n.cluster.Leads() {
-				source.Node = name
-			}
-		}
 		if text := awaitAlarm(t, admin, source, true).Text; !strings.Contains(text, "5550102 (admin)") || strings.Contains(text, e.Name) {
 			t.Errorf("the alarm says %q", text)
 		}

@@ -13,7 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
-	"github.com/faxmesh/faxmesh/node/internal/bookareas"
 	"github.com/faxmesh/faxmesh/node/internal/chore"
 	"github.com/faxmesh/faxmesh/node/internal/escalation"
 	"github.com/faxmesh/faxmesh/node/internal/prefetch"
@@ -99,9 +98,10 @@ const (
 func (n *Node) openRoaming() {
 	n.cluster.Roaming().Tell(n.desk.RoamingChanged)
 	n.stopOnClose(func() { n.cluster.Roaming().Tell(nil) })
+	n.bookAreas.Cluster, n.bookAreas.Complete = n.cluster, n.desk.CompleteNumbers
 	n.repeat(
 		chore.Chore{Name: "index-address-books", First: chore.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
-		bookareas.Config{Cluster: n.cluster, Conditions: n.chores.Conditions, Complete: n.desk.CompleteNumbers}.Chore(),
+		n.bookAreas.Chore(),
 		chore.Chore{
 			Name:  "erase-deleted-accounts",
 			When:  n.cluster.Leads,

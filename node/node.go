@@ -21,6 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/bookareas"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
 	"github.com/faxmesh/faxmesh/node/internal/chore"
@@ -85,6 +86,7 @@ type Node struct {
 	drawer       *drawing.Drawer
 	desk         *desk.Desk
 	mirror       *bookmirror.Mirror
+	bookAreas    bookareas.Scanner
 	gateways     *gateways.Service
 	printer      *gateways.Printer // nil without [IPP]
 

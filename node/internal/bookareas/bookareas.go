@@ -3,9 +3,11 @@
 package bookareas
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -27,15 +29,16 @@ var noAreaCode = fax.DeclareMessage("entries-without-area",
 	"some address book entries have no area code, so unattended faxes to them are held; "+
 		"set the location of every site, and add the area code to the remaining entries (%s in all): %s")
 
-// Config holds the dependencies of the chore.
-type Config struct {
-	Cluster    *cluster.Cluster
-	Conditions *alarm.Conditions
-	Complete   func(ctx context.Context, areas numbering.Areas, edit bool) (ambiguous []string, err error)
+// Scanner runs on the leader.
+type Scanner struct {
+	Cluster  *cluster.Cluster
+	Complete func(ctx context.Context, areas numbering.Areas, edit bool) (ambiguous []string, err error)
+
+	ambiguous atomic.Pointer[[]string] // the result of the last scan
 }
 
 // Chore returns the work of the leader. A change of the areas starts it at once, before another site can join.
-func (c Config) Chore() chore.Chore {
+func (c *Scanner) Chore() chore.Chore {
 	var scanned numbering.Areas
 	var next time.Time
 	step := func(ctx context.Context) error {
@@ -49,7 +52,7 @@ func (c Config) Chore() chore.Chore {
 		ambiguous, err := c.Complete(ctx, areas, connected)
 		if err == nil {
 			scanned, next = areas, start.Add(max(interval, idleRatio*time.Since(start)))
-			c.Conditions.Watch(fax.AlarmSettings, subject, func() string { return c.fault(ambiguous) })
+			c.ambiguous.Store(&ambiguous)
 		}
 		return err
 	}
@@ -64,9 +67,12 @@ func (c Config) Chore() chore.Chore {
 	}
 }
 
-func (c Config) fault(ambiguous []string) string {
-	if len(ambiguous) == 0 || !c.Cluster.Leads() {
-		return ""
+// Faults returns the fault of the whole cluster that lists the entries in doubt, if there are any.
+func (c *Scanner) Faults() []alarm.Condition {
+	ambiguous := *cmp.Or(c.ambiguous.Load(), new([]string))
+	if len(ambiguous) == 0 {
+		return nil
 	}
-	return noAreaCode.With(len(ambiguous), strings.Join(ambiguous[:min(len(ambiguous), maxListed)], ", ")).String()
+	text := noAreaCode.With(len(ambiguous), strings.Join(ambiguous[:min(len(ambiguous), maxListed)], ", "))
+	return []alarm.Condition{{Kind: fax.AlarmSettings, Subject: subject, Text: text.String()}}
 }

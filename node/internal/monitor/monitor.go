@@ -48,6 +48,7 @@ type Config struct {
 	Trunks      func() ([]trunkstate.Trunk, error)
 	Undelivered func() int               // returns the number of received faxes that are only on this node's disk
 	Expiries    func() map[string]string // returns expiry.Warnings for the settings in force
+	BookFaults  func() []alarm.Condition // returns the faults that the leader has found in the address books
 	Inactive    bool
 	Log         *slog.Logger
 
@@ -225,6 +226,7 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 		return err
 	}
 	addFaults(s, "", m.backlog...)
+	addFaults(s, "", m.BookFaults()...)
 	silent := m.SurveyNodes(ctx, s, m.Cluster.OtherNodes())
 	for _, member := range m.Cluster.Members() {
 		switch {

@@ -83,7 +83,7 @@ func (l *List) Err() error {
 	case l.Choose == ChooseColumn:
 		return fax.Errorf(fax.Invalid, "choose the column that has the fax numbers")
 	case l.incomplete || slices.ContainsFunc(l.Rows, func(r Row) bool { return r.Problem != "" }):
-		return fax.Errorf(fax.Invalid, "some rows have no usable fax number; correct, hide or remove them")
+		return fax.Errorf(fax.Invalid, "some rows cannot be used; correct, hide or remove them")
 	case len(l.Rows) == 0:
 		return fax.Errorf(fax.Invalid, "the file lists no recipients")
 	}

@@ -35,38 +35,59 @@ const (
 	optIn  = "fax opt-in"
 )
 
-// Names of those columns, without spaces and punctuation.
+// Phrases in the names of those columns. The first group of each pattern is a negation.
 var (
-	optOutName = regexp.MustCompile(`^((has|is)?(fax)?(opt(ed)?out|unsubscribed?)(of|from)?(fax(es|ing)?)?|` +
-		`(donot|dont|never)(allow|send)?(fax(es)?|contact)|nofaxes|faxblocked|keine?fax(e|werbung)?|nichtfaxen|` +
-		`fax(sperre|verbot|widerspruch)|werbesperre|nepasfaxer|noenviarfax|fax(不可|禁止|拒否))(flag|c)?$`)
-	optInName = regexp.MustCompile(`^(fax(opt(ed)?in|consent|permission|allowed|erlaubt|einwilligung)|(allow|okto)fax(es)?)(flag|c)?$`)
+	optOutName = regexp.MustCompile(`(\bnot |nicht )?(?:opt(ed|ing)? ?out|unsubscribed?|(black|block) ?list(ed)?|blocked|gesperrt|abgemeldet|` +
+		`(werbe)?(sperre|verbot|widerspruch)|\b(do ?not|don ?t|never) ?(contact|.*fax)|no ?faxes|keine? ?fax|nicht ?faxen|` +
+		`ne ?pas ?faxer|no ?enviar ?fax|不可|禁止|拒否|\b(fax|consent|opt in).*(withdrawn|revoked|refused|declined|expired)|widerruf)`)
+	optInName = regexp.MustCompile(`(\b(?:not?|nicht|keine?|ohne) (?:fax ?)?)?(?:opt(ed)? ?in|consent|permission|allow|erlaubt|einwilligung|` +
+		`fax ?ok\b|ok ?to ?fax)`)
+	fillerWords = regexp.MustCompile(`^contact |\b(yes no|no yes|ja nein|[yjnc]|has|is|flag|status|date|marketing)\b`)
 )
 
-// consentField returns optOut or optIn for the heading of such a column, and otherwise "".
+// phrase returns the words of the heading without those that any yes/no column may have.
+func (h heading) phrase() string {
+	return strings.Join(words(fillerWords.ReplaceAllString(strings.Join(h.words, " "), "")), " ")
+}
+
+// consentField returns optOut or optIn for the heading of such a column, and otherwise "". Other words
+// may surround the phrase only if the heading mentions fax, because they may name another channel.
 func (h heading) consentField() string {
-	switch name := strings.Join(h.words, ""); {
-	case optOutName.MatchString(name):
+	name := h.phrase()
+	out, in := optOutName.FindStringSubmatch(name), optInName.FindStringSubmatch(name)
+	isOut := out != nil && (intake.SaysFax(name) || out[0] == name)
+	isIn := in != nil && (intake.SaysFax(name) || in[0] == name && strings.Contains(name, "opt"))
+	switch {
+	case isOut && out[1] == "", isIn && in[1] != "":
 		return optOut
-	case optInName.MatchString(name):
+	case isOut, isIn:
 		return optIn
 	}
 	return ""
 }
 
 // markOptOuts sets optedOut or unclear in the rows that must get no fax, and reports their count to f. An
-// empty cell gives no consent, unless its whole column is empty.
+// empty cell gives no consent. An explicit refusal holds for every row with the same number.
 func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 	for i, c := range columns {
-		if c.field != optOut && c.field != optIn || !slices.ContainsFunc(rows, func(row record) bool { return row.has(i) }) {
+		if c.field != optOut && c.field != optIn {
 			continue
 		}
 		count := 0
+		refused := map[string]bool{}
+		for _, row := range rows {
+			if yes, err := YesNo(c.name, row.texts(i + 1)[i], false); err == nil && row.has(i) && yes == (c.field == optOut) {
+				for _, key := range row.faxKeys(columns) {
+					refused[key] = true
+				}
+			}
+		}
 		for k, row := range rows {
 			yes, err := YesNo(c.name, row.texts(i + 1)[i], false)
+			shared := len(refused) > 0 && slices.ContainsFunc(row.faxKeys(columns), func(key string) bool { return refused[key] })
 			if err != nil {
 				rows[k].unclear = err
-			} else if yes == (c.field == optOut) && !row.optedOut {
+			} else if (shared || yes == (c.field == optOut)) && !row.optedOut {
 				rows[k].optedOut = true
 				count++
 			}
@@ -76,3 +97,16 @@ func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 		}
 	}
 }
+
+// faxKeys returns the row's fax numbers without prefixes, so that 030 5550102 equals +49 30 5550102.
+func (r record) faxKeys(columns []column) (keys []string) {
+	for _, n := range entry(&intake.File{}, r.line, columns, readingOrder(columns), r.values(columns)).Numbers {
+		if intake.IsFax(n) {
+			keys = append(keys, dialPrefix.ReplaceAllString(fax.Digits(n.Number), ""))
+		}
+	}
+	return keys
+}
+
+// dialPrefix matches a country code (ITU-T E.164) or a trunk prefix.
+var dialPrefix = regexp.MustCompile(`^((\+|00)([17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{3})0?|[01])`)

@@ -10,13 +10,33 @@ import (
 
 func TestOptOutColumns(t *testing.T) {
 	for heading, values := range map[string][2]string{
-		"Fax Opt Out":      {"TRUE", "FALSE"},
-		"Do Not Fax":       {"1", "0"},
-		"HasOptedOutOfFax": {"Yes", "No"},
-		"do_not_fax?":      {"x", ""},
-		"No Fax":           {"Y", "N"},
-		"Kein Fax":         {"WAHR", "FALSCH"},
-		"Fax Opt-In":       {"", "ja"},
+		"Fax Opt Out":            {"TRUE", "FALSE"},
+		"Do Not Fax":             {"1", "0"},
+		"HasOptedOutOfFax":       {"Yes", "No"},
+		"do_not_fax?":            {"x", ""},
+		"No Fax":                 {"Y", "N"},
+		"Kein Fax":               {"WAHR", "FALSCH"},
+		"Fax Opt-In":             {"", "ja"},
+		"Fax Opt Out (Y/N)":      {"yes", "no"},
+		"Fax Opt Out Status":     {"yes", "no"},
+		"Contact: Fax Opt Out":   {"yes", "no"},
+		"Do not call/fax":        {"yes", "no"},
+		"Fax Blacklist":          {"yes", "no"},
+		"Fax gesperrt":           {"yes", "no"},
+		"Kein Faxversand":        {"yes", "no"},
+		"Fax abgemeldet":         {"yes", "no"},
+		"Werbewiderspruch":       {"yes", "no"},
+		"No Fax (Y/N)":           {"yes", "no"},
+		"Opt Out (Yes/No)":       {"yes", "no"},
+		"Fax not allowed":        {"yes", "no"},
+		"Fax consent withdrawn":  {"yes", "no"},
+		"Keine Einwilligung Fax": {"yes", "no"},
+		"Fax Opt Out Date":       {"yes", "no"},
+		"Einwilligung Fax":       {"no", "yes"},
+		"Fax OK":                 {"no", "yes"},
+		"Opt-In":                 {"no", "yes"},
+		"Fax Consent (Yes/No)":   {"no", "yes"},
+		"Fax nicht gesperrt":     {"no", "yes"},
 	} {
 		text := "Name,Fax,Email Opt Out," + heading + "\nAnna,0305550101,no," + values[0] + "\nBen,0305550102,yes," + values[1] +
 			"\nCleo,0305550103,no,maybe\n"
@@ -36,6 +56,38 @@ func TestOptOutColumns(t *testing.T) {
 		anna := fax.Entry{ID: "a", Name: "Anna", Numbers: []fax.Reachable{{Number: "0305550101", Kind: fax.FaxNumber}}}
 		if plan := intake.Make([]fax.Entry{anna}, nil, &f, nil); plan.Changed != 1 || len(plan.Entries[0].Now.Numbers) > 0 {
 			t.Errorf("%s: an existing entry keeps its number: %+v", heading, plan)
+		}
+	}
+}
+
+func TestOtherColumnsAreNoOptOuts(t *testing.T) {
+	for _, name := range []string{"Email Opt Out", "Do Not Call", "SMS Opt-In", "Medicare Opt Out", "Consent", "Orthodontist Fax", "Fax Oktober", "Fax No", "Expired"} {
+		if field := columnOf(name).field; field == optOut || field == optIn {
+			t.Errorf("%s is read as %s", name, field)
+		}
+	}
+}
+
+func TestRowsWithoutFax(t *testing.T) {
+	for _, c := range []struct{ text, want string }{
+		{"Do Not Fax\nA,0305550102,yes\nB,030 5550102,no\nC,+49 (0)30 5550102,\nD,040 5550102,no", "ABC"},
+		{"Do Not Fax\nA,(212) 555-0102,no\nB,+1 212 555 0102,yes\nC,312 555 0102,no", "AB"},
+		{"Fax Consent\nA,0305550101,yes\nB,0305550101,\nC,0305550102,yes\nD,0305550102,no", "BCD"},
+		{"Fax Consent\nA,0305550101,\nB,0305550102,", "AB"},
+		{"Fax Opt Out\nA,0305550101,\nB,0305550102,", ""},
+		{"Fax Opt Out Date\nA,0305550101,2026-03-01\nB,0305550102,", "A"},
+	} {
+		var notes intake.File
+		l, listErr := CSVList(&notes, []byte("Name,Fax,"+c.text), "")
+		f, err := Read(strings.NewReader("Name,Fax," + c.text))
+		got := ""
+		for _, row := range l.Rows {
+			if row.OptedOut || row.Unclear != nil {
+				got += row.Name
+			}
+		}
+		if added := intake.Make(nil, nil, &f, nil).Added; listErr != nil || err != nil || got != c.want || added != len(l.Rows)-len(c.want) {
+			t.Errorf("%q: the list stops %q, and the import adds %d: %v, %v", c.text, got, added, listErr, err)
 		}
 	}
 }

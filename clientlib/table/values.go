@@ -2,6 +2,7 @@ package table
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -111,7 +112,7 @@ func checkValues(f *intake.File, line int, columns []column, rows []record) {
 			if named || !p.mostly(p.written) && len(columns) > 1 {
 				columns[i] = text
 			}
-		case normalize(c.name) == "nofax" && p.short == 0: // with numbers, No stands for "number"
+		case slices.Contains([]string{"no fax", "nofax"}, headingOf(c.name).phrase()) && p.short == 0: // with numbers, No stands for "number"
 			columns[i] = column{name: c.name, field: optOut}
 		case !holdsFaxNumbers(c, p, full):
 			columns[i], columns[i].reported = text, true

@@ -34,7 +34,7 @@ func TestRecipientListReview(t *testing.T) {
 		texts     []string
 	}{
 		"":             {0, []string{"Choose the column", `name="column" value="Doctor fax"`, `name="column" value="Pharmacy fax"`}},
-		"Doctor fax":   {0, []string{"Some rows have no usable fax number", "number is blocked"}},
+		"Doctor fax":   {0, []string{"Some rows cannot be used", "number is blocked"}},
 		"Pharmacy fax": {2, []string{"&lt;A&gt;", "43 316 700002", "069/700003 is a duplicate", "Add 2 recipients"}},
 	} {
 		var body bytes.Buffer

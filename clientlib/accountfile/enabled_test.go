@@ -14,3 +14,19 @@ func TestEnabledColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadingsOfDisabledAccounts(t *testing.T) {
+	for rows, headings := range map[string][]string{
+		"anna,yes\nben,\ncleo,no":                {"AccountEnabled", "Account Enabled", "Active", "Aktiv", "Active (Y/N)"},
+		"anna,no\nben,\ncleo,yes":                {"Disabled", "accountDisabled", "Gesperrt", "Block credential", "Désactivé"},
+		"anna,yes,yes\nben,,\ncleo,no,yes":       {"Enabled,Active"},
+		"anna,yes,no\nben,yes,no\ncleo,yes,true": {"Enabled,Blocked"},
+	} {
+		for _, heading := range headings {
+			f, err := Read("accounts.csv", []byte("Account,"+heading+"\n"+rows))
+			if err != nil || len(f.rows) != 2 || f.rows[1].cells[account] != "ben" || len(f.problems)+len(f.Unused) > 0 {
+				t.Errorf("%s: read %+v, %v", heading, f, err)
+			}
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -41,6 +42,7 @@ const (
 	mail        field = "mail"
 	faxNumber   field = "fax"
 	enabled     field = "enabled"
+	disabled    field = "disabled"
 
 	fullName   field = "full name"
 	anyName    field = "name" // the full name, or the part that another column lacks
@@ -58,17 +60,22 @@ var headings = map[field]string{
 	departments: "department departments abteilung abteilungen departement departements departamento departamentos 部署",
 	mail:        "mail email mailaddress emailaddress emailadresse courriel correo メール メールアドレス",
 	faxNumber:   "fax faxnumber faxnumbers faxno facsimiletelephonenumber telefax faxnummer faxnr telecopie numerodefax fax番号 ファクス番号",
-	enabled:     "enabled",
-	fullName:    "fullname displayname anzeigename vollstandigername nomcomplet nombrecompleto 氏名 表示名",
-	anyName:     "name nom nombre 名前",
-	givenName:   "firstname givenname vorname prenom 名",
-	familyName:  "lastname surname familyname sn nachname familienname nomdefamille apellido apellidos 姓",
+	enabled:     "enabled accountenabled isenabled active accountactive isactive aktiv kontoaktiv aktiviert actif activo 有効",
+	disabled: "disabled accountdisabled isdisabled inactive deactivated suspended blocked blockcredential blocksignin signinblocked " +
+		"gesperrt kontogesperrt deaktiviert inaktiv desactive inactif desactivado inactivo 無効",
+	fullName:   "fullname displayname anzeigename vollstandigername nomcomplet nombrecompleto 氏名 表示名",
+	anyName:    "name nom nombre 名前",
+	givenName:  "firstname givenname vorname prenom 名",
+	familyName: "lastname surname familyname sn nachname familienname nomdefamille apellido apellidos 姓",
 }
 
 // isName reports whether f is a person's name or a part of it.
 func (f field) isName() bool {
 	return f == fullName || f == anyName || f == givenName || f == familyName
 }
+
+// yesNoHint matches the end of a heading such as "Active (Y/N)".
+var yesNoHint = regexp.MustCompile(`(?i)\b(y|yes|j|ja|true) ?/ ?(n|no|nein|false)\W*$`)
 
 // fieldOf returns the field that a column name stands for, or "".
 func fieldOf(heading string) field {
@@ -77,7 +84,7 @@ func fieldOf(heading string) field {
 			return r
 		}
 		return -1
-	}, likeness.Shape(heading))
+	}, likeness.Shape(yesNoHint.ReplaceAllString(heading, "")))
 	for f, names := range headings {
 		if slices.Contains(strings.Fields(likeness.Shape(names)), heading) {
 			return f
@@ -207,7 +214,7 @@ func (f *File) addSheet(rows []table.Row) bool {
 		switch {
 		case this == "" && heading != "" && !slices.Contains(f.Unused, heading):
 			f.Unused = append(f.Unused, heading)
-		case this != "" && slices.Contains(fields, this):
+		case this != "" && this != enabled && this != disabled && slices.Contains(fields, this):
 			f.problems = append(f.problems, fmt.Sprintf("%s: the columns %.60q and %.60q mean the same; remove or rename one", placeOf(header), header.Cells[slices.Index(fields, this)], heading))
 		default:
 			fields[i] = this
@@ -232,7 +239,7 @@ func (f *File) addSheet(rows []table.Row) bool {
 			f.Warnings = append(f.Warnings, fmt.Sprintf("%s: %.60q looks like a totals row and is left out; if it is an account, give it rights in a Rights column", placeOf(r), label))
 			continue
 		}
-		isEnabled, err := table.YesNo("Enabled", cells[enabled], true)
+		isEnabled, err := enabledIn(r, header, fields)
 		if err != nil {
 			f.problems = append(f.problems, fmt.Sprintf("%s: %v", placeOf(r), err))
 			continue
@@ -244,6 +251,18 @@ func (f *File) addSheet(rows []table.Row) bool {
 		f.rows = append(f.rows, row{placeOf(r), cells})
 	}
 	return true
+}
+
+// enabledIn reports whether no column of r marks the account as disabled.
+func enabledIn(r, header table.Row, fields []field) (bool, error) {
+	for i, text := range r.Cells {
+		if f := fields[i]; f == enabled || f == disabled {
+			if yes, err := table.YesNo(header.Cells[i], text, f == enabled); err != nil || yes == (f == disabled) {
+				return false, err
+			}
+		}
+	}
+	return true, nil
 }
 
 // totalsLabels lists the labels that spreadsheet programs give to a row of totals.

@@ -149,7 +149,7 @@ type changedPage struct {
 // blackened or made illegible since the last call.
 func (p *pageWriter) changeNotes() (notes []note) {
 	const (
-		obscured = "dark text on a very dark background on %s is sent as solid black, like a redaction; " +
+		obscured = "dark text on a very dark background on %s vanishes into it, like a redaction; " +
 			"if it must be legible, give it a lighter background"
 		illegible = "the writing in an image on %s is too faint for a fax; photograph it in better light"
 		redrawn   = "faint strokes on %s were made black; to keep their greys, choose Photo (--image picture)"

@@ -286,7 +286,7 @@ func TestWholeImageChanges(t *testing.T) {
 		{"sheet with writing beside it", table, "was removed", 0.7, 0.95},
 		{"dark panel on a white page", panel, "", 0.05, 0.3},
 		{"white line on a blue page", slide, "", 0.7, 0.95},
-		{"black on red", page(255, image.Rect(150, 150, 1580, 600), 76, 0), "solid black", 0, 0},
+		{"black on red", page(255, image.Rect(150, 150, 1580, 600), 76, 0), "vanishes", 0, 0},
 	} {
 		doc := encodePNG(t, c.page.Gray)
 		for _, as := range []threshold.Kind{threshold.Auto, threshold.Plain} {

@@ -39,10 +39,10 @@ func HasDarkColouredText(page Page, inverted bool) bool {
 	if !is {
 		return false
 	}
-	box, rows := img.Bounds(), 0
+	box := img.Bounds()
 	row := make([]color.YCbCr, box.Dx())
-	var above []int
-	for y := box.Min.Y; y < box.Max.Y && rows < minRows; y++ {
+	var rows [][]int // the distinct strokes of adjacent rows
+	for y := box.Min.Y; y < box.Max.Y && len(rows) < minRows; y++ {
 		for x := range row {
 			c := img.RGBA64At(box.Min.X+x, y)
 			paper := 0xffff - c.A
@@ -51,33 +51,40 @@ func HasDarkColouredText(page Page, inverted bool) bool {
 		strokes := darkWord(row, inverted)
 		switch {
 		case strokes == nil:
-			rows = 0
-		case !slices.Equal(strokes, above): // equal rows are stripes, or the lines of a table
-			rows++
+			rows = nil
+		case !slices.ContainsFunc(rows, func(above []int) bool { return slices.Equal(strokes, above) }): // equal rows are stripes, or the lines of a table
+			rows = append(rows, strokes)
 		}
-		above = strokes
 	}
-	return rows == minRows
+	return len(rows) == minRows
 }
 
-// darkWord returns the columns of the first series of coloured strokes on a flat, nearly black fill, or nil.
-func darkWord(row []color.YCbCr, inverted bool) (strokes []int) {
+// darkWord returns the columns of coloured strokes on a flat, nearly black fill, or nil. Fewer than
+// minStrokes count only if the fill continues after them, which is rare in a photograph, and if the
+// page is not inverted, where a thick letter passes for a fill.
+func darkWord(row []color.YCbCr, inverted bool) (short []int) {
 	const (
 		nearlyBlack = 96
-		flat        = 8  // the largest difference between two pixels of a fill
-		minFill     = 6  // pixels
-		visible     = 32 // a difference in colour
 		legible     = 64 // a difference in brightness, after inversion
 		maxPitch    = 48 // pixels from one stroke to the next
 		minStrokes  = 5
 	)
 	var fill color.YCbCr
+	var strokes []int
 	even, last, peak := 0, -maxPitch-1, 0 // last is the latest column of the fill, or of a stroke's end
 	for x, c := range row {
+		flat, minFill := 8, 6 // the largest difference between two pixels of a fill, and their number
+		if isVivid(c) && !inverted {
+			flat, minFill = 16, 4 // JPEG is noisy between the text and the edge of a cell
+		}
 		if even++; x == 0 || chromaDistance(c, row[x-even+1])+distance(c.Y, row[x-even+1].Y) > flat {
 			even = 1
 		}
-		switch d := chromaDistance(c, fill); {
+		d, visible := chromaDistance(c, fill), 32 // a difference in colour
+		if isVivid(fill) {                        // JPEG blurs the colour of a stroke, but keeps its brightness
+			d, visible = d+max(0, int(fill.Y)-int(c.Y)), 48 // above the ringing around light text
+		}
+		switch {
 		case c.Y >= nearlyBlack || inverted && int(c.Y)-int(fill.Y) >= legible && x-last <= maxPitch:
 			strokes, last, peak = nil, -maxPitch-1, 0
 		case x-last > maxPitch || len(strokes) == 0 && peak == 0 && d <= flat:
@@ -94,9 +101,14 @@ func darkWord(row []color.YCbCr, inverted bool) (strokes []int) {
 		if len(strokes) == minStrokes {
 			return strokes
 		}
+		if !inverted && even == minFill && (isVivid(fill) && d <= flat || c == fill && row[x-1] == fill) {
+			short = append(short, strokes...)
+		}
 	}
-	return nil
+	return slices.Compact(slices.Sorted(slices.Values(short)))
 }
+
+func isVivid(c color.YCbCr) bool { return distance(c.Cb, 128)+distance(c.Cr, 128) >= 64 }
 
 func chromaDistance(a, b color.YCbCr) int { return distance(a.Cb, b.Cb) + distance(a.Cr, b.Cr) }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"encoding/hex"
 	"os"
 	"slices"
 	"strings"
@@ -75,6 +76,10 @@ func TestIncompleteFaxWarnsOnItsPages(t *testing.T) {
 
 		j := must(admin.Resend(testContext(t), "broken", fax.Order{Number: "0301", Confirm: []string{"0301"}}))(t)
 		until(t, admin, j.ID, fax.EventSent)
+		stored := must(admin.FetchPDF(testContext(t), j.ID))(t)
+		if n := bytes.Count(stored, []byte(hex.EncodeToString([]byte("forwarded")))); n != 2 {
+			t.Errorf("%d of the 2 pages of the stored copy have the warning", n)
+		}
 		var inbox []fax.ReceivedFax
 		waitFor(t, "the forwarded fax has arrived", func() bool {
 			inbox = slices.DeleteFunc(must(admin.Inbox(testContext(t), 0))(t), func(f fax.ReceivedFax) bool { return f.Called != "0301" })

@@ -271,6 +271,9 @@ func (s *fixture) receive(ts *testscript.TestScript, _ bool, args []string) {
 		f.Status = 71
 	}
 	s.cluster.Desk.PutReceived(f, b.Bytes())
+	if note := ts.Getenv("FORWARD_NOTE"); note != "" { // the account has forwarded the fax
+		s.cluster.Desk.PutJob(fax.Job{ID: "fwd" + f.ID, Owner: args[1], State: fax.Done, Fax: f.Fax, Notes: []string{note}}, b.Bytes())
+	}
 }
 
 // publish sends an event over an account's connections: publish ACCOUNT FAX.

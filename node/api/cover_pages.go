@@ -62,7 +62,7 @@ var coverOperations = []operation{
 			if err != nil {
 				return err
 			}
-			return c.servePages(func() (fax.Document, io.ReadCloser, error) {
+			return c.servePages("", func() (fax.Document, io.ReadCloser, error) {
 				r, err := open(c.Context())
 				return doc, r, err
 			})

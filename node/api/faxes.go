@@ -205,7 +205,7 @@ func (c *call) resend() error {
 }
 
 func (c *call) pages() error {
-	return c.servePages(func() (fax.Document, io.ReadCloser, error) { return c.visit.OpenFax(c.Context(), c.PathValue("id")) })
+	return c.servePages("", func() (fax.Document, io.ReadCloser, error) { return c.visit.OpenFax(c.Context(), c.PathValue("id")) })
 }
 
 func (c *call) receipt() error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/linetime"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
 // Opener opens a document as TIFF-F.
@@ -102,25 +103,24 @@ func (c *call) previewPages() error {
 	if err != nil {
 		return err
 	}
-	return c.servePages(func() (fax.Document, io.ReadCloser, error) {
-		doc, _, open, err := c.visit.Preview(c.Context(), o)
-		if err != nil {
-			return doc, nil, err
-		}
+	doc, notes, open, err := c.visit.Preview(c.Context(), o)
+	if err != nil {
+		return err
+	}
+	return c.servePages(forwarded.Notice(notes), func() (fax.Document, io.ReadCloser, error) {
 		r, err := open(c.Context())
 		return doc, r, err
 	})
 }
 
-// servePages responds with a document in the requested format.
-func (c *call) servePages(open func() (fax.Document, io.ReadCloser, error)) error {
+// servePages responds with a document in the requested format. A stored fax has its own warning.
+func (c *call) servePages(warning string, open func() (fax.Document, io.ReadCloser, error)) error {
 	asPDF, pages := c.query("format") == "pdf", c.query("pages")
 	doc, r, err := open()
 	if err != nil {
 		return err
 	}
 	defer r.Close()
-	warning := ""
 	if id := c.PathValue("id"); id != "" {
 		if warning, err = c.visit.FaxWarning(c.Context(), id); err != nil {
 			return err

@@ -1,11 +1,29 @@
 package header
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
+
+// JobNotice returns the warning for the pages of an outgoing fax with these notes, or "".
+func JobNotice(notes []string) string { return forwarded.Notice(notes) }
+
+// WithoutJobNotice returns page without a JobNotice that NoticeBelow has added. Any other strip remains.
+func WithoutJobNotice(page *t4.Bitmap, res t4.Resolution) *t4.Bitmap {
+	for _, text := range []string{forwarded.IncompleteNotice, forwarded.DamagedNotice} {
+		band, err := noticeBand(page.Width, res, 1, text)
+		if err == nil && bytes.HasSuffix(page.Pix[:page.Height*page.Stride], band.Pix) {
+			cut := *page
+			cut.Height -= band.Height
+			return &cut
+		}
+	}
+	return page
+}
 
 // NoticeAbove returns a copy of page with a warning between the place of the header line and the
 // content. Like the header, it keeps a page within the length of a sheet.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
@@ -16,7 +17,7 @@ type faxView struct {
 	Received       bool
 	Pages          []sheet
 	State          badge
-	Warning        string // about a received fax that is incomplete or damaged
+	Warning        string // about an incomplete or damaged fax, also if it is forwarded
 	Sent, Total    int    // pages, while it is being sent
 	Facts          []fact
 	Cautions       []string // see addNotes
@@ -32,6 +33,7 @@ type faxView struct {
 	Order          *orderView         // if the view summarizes an order
 	OrderID        string             // of the order to which the fax belongs
 	FoundAt        string             // the fragment that opens the viewer at a search hit
+	notice         string             // Warning in English
 	partOf         string
 	preview        string          // see row
 	caption        string          // shown instead of preview, which still names a download
@@ -120,7 +122,7 @@ func (r *request) loadFax(id string) (*faxView, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := jobView(j, r.Locale)
+	p := jobView(j, r.Locale).printable()
 	p.Title, p.Name = r.describeJob(j)
 	if j.Tally != nil {
 		if p, err = r.viewOrder(j); err != nil {
@@ -152,6 +154,7 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 		at:       f.At,
 		partOf:   f.PartOf,
 		received: f,
+		notice:   f.Warning(),
 	}
 	p.Line = appendNumber(locale.Capitalize(l.Time(f.At.Time())), otherNumber(p.Name, l.InlinePhone(f.Caller)))
 	if p.Warning = l.Phrase(f.Warning()); p.Warning != "" {
@@ -200,7 +203,9 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 		at:       j.Submitted,
 		original: j.Original,
 		owner:    j.Owner,
+		notice:   forwarded.Notice(j.Notes),
 	}
+	p.Warning = l.Phrase(p.notice)
 	p.Title = j.Title
 	p.May = allowedActions{
 		Stop:   !j.State.Ended(),

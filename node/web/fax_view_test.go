@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
 func TestDamageIsMarked(t *testing.T) {
@@ -40,5 +41,12 @@ func TestWarningIsPrintedOnEveryPage(t *testing.T) {
 	}
 	if html := page.String(); strings.Count(html, `"print-warning">This fax may be incomplete.`) != 3 || !strings.Contains(html, "Page 2 of 3 (rejected)") {
 		t.Error(html)
+	}
+}
+
+func TestForwardedFaxKeepsItsWarning(t *testing.T) {
+	j := fax.Job{ID: "a", Fax: fax.Document{Pages: 1}, Notes: forwarded.Notes(fax.ReceivedFax{Status: 71})}
+	if p := jobView(j, english(time.Now())); p.Warning != forwarded.IncompleteNotice || p.notice != p.Warning {
+		t.Errorf("the warning is %q, and in English %q", p.Warning, p.notice)
 	}
 }

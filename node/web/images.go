@@ -132,7 +132,7 @@ func (r *request) download(id string, doc fax.Document, open func(context.Contex
 		if kind == "pdf" {
 			r.abortIf(writePDF(r.newPDF(r.w, p), f, chosen))
 		} else {
-			r.abortIf(writeTIFF(r.w, f, chosen, p.received.Warning()))
+			r.abortIf(writeTIFF(r.w, f, chosen, p.notice))
 		}
 		return nil
 	})

@@ -17,7 +17,7 @@ func (r *request) printFaxes() error {
 	out := pdf.NewWriter(r.w, pdf.Info{Title: r.T("%d fax|%d faxes", len(faxes)), Print: true})
 	for _, f := range faxes {
 		if out.SetNotice(f.Warning); f.Warning != "" && r.Language.Code == "ja" { // a notice has only Latin letters
-			out.SetNotice(f.received.Warning())
+			out.SetNotice(f.notice)
 		}
 		r.abortIf(r.useFax(f.ID, func(file *tiff.File) error {
 			for _, s := range f.Pages {

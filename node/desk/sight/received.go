@@ -4,6 +4,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/cabinet"
+	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
 // Inbox lists the received faxes that the account may see.
@@ -37,7 +38,7 @@ type Fax struct {
 	Header *fax.PageHeader // header still to be added to the pages
 	Node   string          // node of the last call, or ""
 
-	// Warning is set for a received fax that is incomplete or damaged.
+	// Warning is set for an incomplete or damaged fax, also if it is forwarded.
 	Warning string
 
 	Rotation fax.Rotation
@@ -78,7 +79,7 @@ func (v Sight) Find(id string) (Fax, error) {
 		if j.Last != nil && j.ReceivedAs == "" {
 			called = j.Last.Node
 		}
-		return Fax{j.Fax, v.OneOf(j), j.State.Ended(), nil, called, "", nil}, nil
+		return Fax{j.Fax, v.OneOf(j), j.State.Ended(), nil, called, forwarded.Notice(j.Notes), nil}, nil
 	}
 	if fax.KindOf(err) == fax.NotFound {
 		err = NotThere("fax", id)

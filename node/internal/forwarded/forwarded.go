@@ -19,6 +19,12 @@ const (
 	damaged    = "The forwarded fax was received with damaged scan lines (%d)."
 )
 
+// The warnings on pages. Receipts are verified against saved files that have them.
+const (
+	IncompleteNotice = incomplete + " Pages or lines may be missing."
+	DamagedNotice    = "The forwarded fax was received with damaged scan lines."
+)
+
 // Notes returns the damage warnings for a job that forwards f, or nil if f is intact.
 func Notes(f fax.ReceivedFax) []string {
 	switch f.Condition() {
@@ -52,9 +58,9 @@ func Notice(notes []string) string {
 	case len(notes) == 0:
 		return ""
 	case slices.ContainsFunc(notes, func(note string) bool { return badRows(note) == 0 }):
-		return incomplete + " Pages or lines may be missing."
+		return IncompleteNotice
 	}
-	return "The forwarded fax was received with damaged scan lines."
+	return DamagedNotice
 }
 
 // Mark flags f as damaged or incomplete if notes say so. f is a forwarded fax that was

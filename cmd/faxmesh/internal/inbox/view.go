@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/cmd/terminal/picture"
 	"github.com/faxmesh/faxmesh/modem/pdf"
+	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/scratch"
 )
 
@@ -153,7 +154,9 @@ func resolveLatest(ctx context.Context, c *clientlib.Client, fax *string) error 
 // if the fax is incomplete or damaged, and is fallback if the fax is not found.
 func pdfInfo(ctx context.Context, c *clientlib.Client, id string, fallback pdf.Info) (pdf.Info, fax.Rotation, error) {
 	if j, err := c.Job(ctx, id); err == nil {
-		return pdf.Info{Title: j.Title, Author: j.Owner, Subject: "Fax " + j.ID + " to " + j.Number, Created: j.Submitted.Time().Local()}, nil, nil
+		info := pdf.Info{Title: j.Title, Author: j.Owner, Subject: "Fax " + j.ID + " to " + j.Number, Created: j.Submitted.Time().Local()}
+		info.Notice = header.JobNotice(j.Notes)
+		return info, nil, nil
 	}
 	found, err := receivedByPrefix(ctx, c, fax.InboxFilter{}, id)
 	if err != nil || len(found) != 1 {

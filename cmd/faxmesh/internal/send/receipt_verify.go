@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/header"
 )
 
 type verifyOptions struct {
@@ -196,11 +197,12 @@ func (a *app) comparePages(path, receipt string) error {
 	}
 	var others []string
 	for i := range f.Len() {
-		page, _, err := f.Page(i)
+		page, res, err := f.Page(i)
 		if err != nil {
 			return fmt.Errorf("%s, page %d: %w", path, i+1, err)
 		}
-		if !signedPages[fmt.Sprintf("%d %x", i+1, page.Sum())] {
+		if !signedPages[fmt.Sprintf("%d %x", i+1, page.Sum())] &&
+			!signedPages[fmt.Sprintf("%d %x", i+1, header.WithoutJobNotice(page, res).Sum())] {
 			others = append(others, fmt.Sprint(i+1))
 		}
 	}

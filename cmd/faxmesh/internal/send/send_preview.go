@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/scratch"
 )
 
@@ -76,6 +77,7 @@ func fetchPreview(ctx context.Context, c *clientlib.Client, o fax.Order, parts [
 	if err != nil {
 		return p, err
 	}
+	pages.Info.Notice = header.JobNotice(p.Notes)
 	return p, use(pages)
 }
 

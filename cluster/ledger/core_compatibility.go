@@ -153,8 +153,6 @@ func neededFor(c Command) int {
 	case FinishUpgrade:
 		need(max(Revision8, c.Level), c.Level != 0)
 		need(Revision10, c.Node != "")
-	case PutMailAccount:
-		need(Revision10, slices.Contains(c.Mail.Notify, fax.MailAllReceived))
 	case SettleDelivery:
 		need(Revision9, c.hasFilingDetails())
 	case NoteDelivery:

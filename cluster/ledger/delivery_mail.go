@@ -27,6 +27,9 @@ func (c PutMailAccount) apply(d *delta) (*fax.Job, error) {
 		return nil, err
 	case r.Account.Visitor:
 		return nil, errVisitor(r.Account.Name)
+	case m.Address != "" && slices.Contains(m.Notify, fax.MailAllReceived) && !d.usesRevision10():
+		// Release 0.9 proposes any topic and refuses this one here, so neededFor cannot keep it from the log.
+		return nil, fax.Errorf(fax.Invalid, "the topic all-received is available only after all nodes have been upgraded")
 	}
 	m.Account = r.Account.Name
 	former := orZero(load[fax.MailAccount](d, inMailAccounts, fax.Fold(m.Account))).Address

@@ -58,6 +58,7 @@ func TestUpgradeEndsMailOfEveryFaxToAdministrators(t *testing.T) {
 		must(t, l, account(name, rights))
 		must(t, l, mailTo(name, fax.MailReceived))
 	}
+	refused(t, l, fax.Invalid, mailTo("chief", fax.MailAllReceived)) // as a member of release 0.9 does
 	for at := range fax.Millis(2) { // a new leader may repeat the command
 		must(t, l, FinishUpgrade{At: 1 + at, Level: Revision10, Node: "north"})
 	}

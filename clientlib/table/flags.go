@@ -73,7 +73,7 @@ func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 		if c.field != optOut && c.field != optIn {
 			continue
 		}
-		count := 0
+		count, unanswered := 0, c.field == optIn && !slices.ContainsFunc(rows, func(row record) bool { return row.has(i) })
 		refused := map[string]bool{}
 		for _, row := range rows {
 			if yes, err := YesNo(c.name, row.texts(i + 1)[i], false); err == nil && row.has(i) && yes == (c.field == optOut) {
@@ -84,6 +84,9 @@ func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 		}
 		for k, row := range rows {
 			yes, err := YesNo(c.name, row.texts(i + 1)[i], false)
+			if unanswered { // an import would take every entry's number
+				err = fmt.Errorf("the column %.60q is empty; write yes or no, or remove it", c.name)
+			}
 			shared := len(refused) > 0 && slices.ContainsFunc(row.faxKeys(columns), func(key string) bool { return refused[key] })
 			if err != nil {
 				rows[k].unclear = err

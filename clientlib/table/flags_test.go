@@ -92,6 +92,14 @@ func TestRowsWithoutFax(t *testing.T) {
 	}
 }
 
+func TestEmptyConsentColumnRemovesNoNumber(t *testing.T) {
+	have := []fax.Entry{{ID: "a", Name: "A", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0305550101"}}}}
+	f, err := Read(strings.NewReader("Name,Fax,Fax Consent\nA,0305550101,"))
+	if plan := intake.Make(have, nil, &f, nil); err != nil || len(plan.Entries) != 0 || f.Omitted != 1 {
+		t.Errorf("the import plans %+v, %v", plan, err)
+	}
+}
+
 func TestUnknownFavourite(t *testing.T) {
 	f, err := Read(strings.NewReader("Name,Fax,Favourite\nAnna,0305550101,Ja\nBen,0305550102,maybe\n"))
 	if err != nil || !f.Items[0].Entry.Favourite || f.Items[1].Entry.Favourite || len(f.Faults) != 1 {

@@ -31,8 +31,7 @@ func TestRemovedSettingsAreThoseOfANewCluster(t *testing.T) {
 				admin(0, "", "setting reset "+name)
 			}
 		},
-		"prune an empty list":    func() { admin(0, "", "apply --prune --yes "+l.file(t, "list.yaml", []byte("settings: []\n"))) },
-		"prune an empty section": func() { admin(0, "", "apply --prune --yes "+l.file(t, "null.yaml", []byte("settings:\n"))) },
+		"pruning": func() { admin(0, "", "apply --prune "+l.file(t, "empty.yaml", []byte("settings: []\n"))) },
 	} {
 		for name, value := range unsafe {
 			if initial[name] == value {

@@ -356,7 +356,10 @@ func testHylaFAXKills(t *testing.T, count int) {
 	var arrived interop.Document
 	copies := func(page int) (n int) {
 		for _, p := range arrived {
-			if samePage(p.Image, pages[page].Image) {
+			top := *p.Image // a fax that a kill has cut off has a warning below each page
+			top.Height = min(top.Height, pages[page].Image.Height)
+			top.Pix = top.Pix[:top.Height*top.Stride]
+			if samePage(&top, pages[page].Image) {
 				n++
 			}
 		}

@@ -291,7 +291,8 @@ func entry(f *intake.File, line int, columns []column, order []int, row []string
 			}
 		case "favourite":
 			var err error
-			if e.Favourite, err = YesNo(c.name, value, false); err != nil {
+			e.Favourite, err = YesNo(c.name, value, false)
+			if err != nil {
 				f.Fault(line, "%v", err)
 			}
 		case "mail", "mails":

@@ -161,7 +161,8 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 	}
 	if !r.trial && !r.revokeTokens && !r.asJSON && a.Asking() {
 		fmt.Fprintln(a.Err, undoneChanges(found.Manifest))
-		if r.revokeTokens, err = a.askRevocation(); err != nil {
+		r.revokeTokens, err = a.askRevocation()
+		if err != nil {
 			return err
 		}
 	}

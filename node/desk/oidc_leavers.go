@@ -107,7 +107,8 @@ func (d *Desk) signOnChecker() func(context.Context) error {
 		maxAge, set, begun := agreed.SignOnMaxAge.In(stored), agreed.SignOnMaxAgeSet(stored), time.Now()
 		cutoff := agreed.SignOnCutoff(stored, upgraded, begun)
 		if cutoff != 0 && (!set.Time().Before(checked) || begun.Sub(checked) >= min(maxAge/10, maxExpiryDelay)) {
-			if err = d.expireSignOns(ctx, cutoff, set); err == nil {
+			err = d.expireSignOns(ctx, cutoff, set)
+			if err == nil {
 				checked = begun
 			}
 		}

@@ -73,7 +73,8 @@ func TestStartOnUnappliedLog(t *testing.T) {
 	behind := openCopy(t, path)
 	_, _, errAccount := behind.Account("clerk")
 	_, errJob := behind.Job(job.ID)
-	if end := endOf(t, behind); end.applied >= committed.applied || fax.KindOf(errAccount) != fax.NotFound || fax.KindOf(errJob) != fax.NotFound {
+	lacksBoth := fax.KindOf(errAccount) == fax.NotFound && fax.KindOf(errJob) == fax.NotFound
+	if end := endOf(t, behind); end.applied >= committed.applied || !lacksBoth {
 		t.Fatalf("the ledger is at entry %d of %d, and returns %v for the account and %v for the fax", end.applied, committed.applied, errAccount, errJob)
 	}
 

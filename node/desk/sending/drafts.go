@@ -99,7 +99,8 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	} else if d.Handover != nil {
 		return errNoDraft()
 	}
-	if d, err = s.linkContacts(ctx, a, checkedSignature(d, old), old); err != nil {
+	d, err = s.linkContacts(ctx, a, checkedSignature(d, old), old)
+	if err != nil {
 		return err
 	}
 	d.Updated, d.Handover, d.Original = max(access.Now(), old.Updated+1), old.Handover, ""

@@ -197,7 +197,8 @@ func (s Sending) ChangeJob(ctx context.Context, id string, c fax.JobChange) (fax
 	}
 	change := ledger.ChangeJob{Job: j.ID, NotBefore: c.NotBefore, Effort: c.Effort, By: a.By(), Node: s.Node, At: access.Now()}
 	if c.Number != "" {
-		if c.Number, err = s.chosenNumber(ctx, a, c.Number, c.Confirm); err != nil {
+		c.Number, err = s.chosenNumber(ctx, a, c.Number, c.Confirm)
+		if err != nil {
 			return fax.Job{}, err
 		}
 		next := fax.Job{Fax: j.Fax}

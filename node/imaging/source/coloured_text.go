@@ -77,7 +77,8 @@ func darkWord(row []color.YCbCr, inverted bool) (short []int) {
 		if isVivid(c) && !inverted {
 			flat, minFill = 16, 4 // JPEG is noisy between the text and the edge of a cell
 		}
-		if even++; x == 0 || chromaDistance(c, row[x-even+1])+distance(c.Y, row[x-even+1].Y) > flat {
+		even++
+		if x == 0 || chromaDistance(c, row[x-even+1])+distance(c.Y, row[x-even+1].Y) > flat {
 			even = 1
 		}
 		d, visible := chromaDistance(c, fill), 32 // a difference in colour
@@ -88,7 +89,8 @@ func darkWord(row []color.YCbCr, inverted bool) (short []int) {
 		case c.Y >= nearlyBlack || inverted && int(c.Y)-int(fill.Y) >= legible && x-last <= maxPitch:
 			strokes, last, peak = nil, -maxPitch-1, 0
 		case x-last > maxPitch || len(strokes) == 0 && peak == 0 && d <= flat:
-			if strokes, peak = nil, 0; even >= minFill {
+			strokes, peak = nil, 0
+			if even >= minFill {
 				fill, last = c, x
 			} else if d+distance(c.Y, fill.Y) <= flat { // the same fill, in a space after light text
 				last = x

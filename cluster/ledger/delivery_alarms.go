@@ -126,13 +126,14 @@ func (c AcknowledgeAlarm) apply(d *delta) (*fax.Job, error) {
 	if a == nil {
 		return nil, errNotFound("alarm", c.ID)
 	}
+	if a.AlarmSource == UnconfirmedAddressesAlarm && a.Active() && !d.confirmAddresses(a.Text) {
+		d.record(stamp{c.By, c.Node, c.At}.entry("acknowledge-alarm", a.ID, clip(a.Text, maxDetail)))
+		return nil, nil // the alarm goes on to ask about the other addresses
+	}
 	if a.Acknowledged == 0 {
 		a.Acknowledged, a.AcknowledgedBy = c.At, clip(c.By, fax.MaxName)
 		d.store(inAlarms, alarmKey(a), a)
 		d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "acknowledge-alarm", Object: a.ID, Detail: clip(a.Text, maxDetail)})
-		if a.AlarmSource == UnconfirmedAddressesAlarm {
-			d.confirmAddresses()
-		}
 	}
 	return nil, nil
 }

@@ -57,16 +57,20 @@ func TestAddressFromTheDirectory(t *testing.T) {
 	}
 }
 
-func TestRulesAskAboutFormerAddresses(t *testing.T) {
+func TestAlarmAsksAboutFormerAddresses(t *testing.T) {
 	const address = "lea@example.com"
 	rule := PutRoutingRule{Rule: fax.RoutingRule{Name: "copy", Mail: []string{address}}}
 	remove := DropAccount{Name: "lea", Hold: true}
+	var destination PutFilingDestination
+	destination.Destination.FilingDestination = fax.FilingDestination{Name: "letters", Kind: fax.KindMail, Address: address, Everybody: true}
+	giveUp := PutMailAccount{Mail: fax.MailAccount{Account: "lea"}}
 	for name, c := range map[string]struct {
 		steps       []Command
 		asks, stops bool
 	}{
 		"options changed":    {[]Command{mailTo("lea", fax.MailSent)}, false, false},
-		"address removed":    {[]Command{PutMailAccount{Mail: fax.MailAccount{Account: "lea"}}, remove}, true, false},
+		"address removed":    {[]Command{giveUp, remove}, true, false},
+		"in a destination":   {[]Command{DropRoutingRule{Name: "copy"}, destination, giveUp, remove}, true, false},
 		"address changed":    {[]Command{PutMailAccount{Mail: fax.MailAccount{Account: "lea", Address: "new@example.com"}}, remove}, true, false},
 		"account removed":    {[]Command{remove}, false, true},
 		"rule applied again": {[]Command{remove, rule}, true, true},
@@ -83,7 +87,10 @@ func TestRulesAskAboutFormerAddresses(t *testing.T) {
 			}
 		}
 		check(c.asks, c.stops)
-		must(t, l, SetAlarm{Source: UnconfirmedAddressesAlarm, ID: "a1", Text: "addresses"})
+		must(t, l, SetAlarm{Source: UnconfirmedAddressesAlarm, ID: "a1", Text: "addresses (1): a" + address + "; remove them"})
+		must(t, l, AcknowledgeAlarm{ID: "a1"})
+		check(c.asks, c.stops) // the alarm had not named this address
+		must(t, l, SetAlarm{Source: UnconfirmedAddressesAlarm, ID: "a1", Text: "addresses (1): " + address + "; remove them"})
 		must(t, l, AcknowledgeAlarm{ID: "a1"})
 		check(false, c.stops && !c.asks)
 	}

@@ -27,6 +27,8 @@ type filingDestinationRecord struct {
 
 	Lookup *FilingLookup `msgpack:"lk,omitempty"`
 	Run    refusalRun    `msgpack:"rr,omitempty"`
+
+	Unconfirmed bool `msgpack:"uc,omitempty"` // an account has given up Address; see UnconfirmedAddresses
 }
 
 // PutFilingDestination adds or replaces a destination. Pending filings go to its new address.

@@ -1,7 +1,9 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -11,7 +13,7 @@ import (
 
 const reasonRuleSuspended = "the account that saved the rule is disabled; an administrator must check the rule and save it again"
 
-// UnconfirmedAddressesAlarm asks about the result of UnconfirmedAddresses. Acknowledging it confirms them all.
+// UnconfirmedAddressesAlarm asks about the result of UnconfirmedAddresses. Acknowledging it confirms those that it names.
 var UnconfirmedAddressesAlarm = fax.AlarmSource{Kind: fax.AlarmRule, Subject: "rules/addresses"}
 
 // ruleSuspended reports whether the author of the named rule can no longer act. A cut-off site that did not know
@@ -67,8 +69,8 @@ func (d *delta) noteInheritedRules() {
 	}
 }
 
-// noteFormerAddress marks an address that an account has given up in the rules that mail to it. A later removal of
-// the account would not find them.
+// noteFormerAddress marks an address that an account has given up in the rules and destinations that mail to it.
+// A later removal of the account would not find them.
 func (d *delta) noteFormerAddress(address string) {
 	if address == "" || !d.usesRevision10() {
 		return
@@ -79,25 +81,50 @@ func (d *delta) noteFormerAddress(address string) {
 			d.store(inRouting, fax.Fold(r.Name), r)
 		}
 	}
-}
-
-func (d *delta) confirmAddresses() {
-	for _, r := range all[routingRecord](d, inRouting) {
-		if len(r.Unconfirmed) > 0 {
-			d.readmitAddresses(r.Unconfirmed...)
-			r.Unconfirmed = nil
-			d.store(inRouting, fax.Fold(r.Name), r)
+	for _, t := range all[filingDestinationRecord](d, inFilingDestinations) {
+		if t.Kind == fax.KindMail && strings.EqualFold(t.Address, address) && len(d.accountsWith(address)) == 0 {
+			t.Unconfirmed = true
+			d.store(inFilingDestinations, fax.Fold(t.Name), t)
 		}
 	}
 }
 
-// UnconfirmedAddresses returns the sorted addresses in rules that may be a leaver's: those that belonged to no account
-// at the upgrade to Revision10, that an account has given up, or that were a removed account's when the rule was saved.
+// confirmAddresses confirms the addresses that an alarm's text names, and reports whether that leaves none.
+func (d *delta) confirmAddresses(text string) (complete bool) {
+	words := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == ',' || r == ';' })
+	named := func(address string) bool { return fax.Names(words, address) }
+	complete = true
+	for _, r := range all[routingRecord](d, inRouting) {
+		if len(r.Unconfirmed) > 0 {
+			d.readmitAddresses(filter(r.Unconfirmed, named)...)
+			r.Unconfirmed = filter(r.Unconfirmed, func(address string) bool { return !named(address) && fax.Names(r.Mail, address) })
+			d.store(inRouting, fax.Fold(r.Name), r)
+			complete = complete && len(r.Unconfirmed) == 0
+		}
+	}
+	for _, t := range all[filingDestinationRecord](d, inFilingDestinations) {
+		if t.Unconfirmed {
+			t.Unconfirmed = !named(t.Address)
+			d.store(inFilingDestinations, fax.Fold(t.Name), t)
+			complete = complete && !t.Unconfirmed
+		}
+	}
+	return complete
+}
+
+// UnconfirmedAddresses returns the sorted addresses in rules and destinations that may be a leaver's: those that belonged
+// to no account at the upgrade to Revision10, that an account has given up, or that were a removed account's when a rule was saved.
 func (l *Ledger) UnconfirmedAddresses() (addresses []string, err error) {
 	rules, err := readAll[routingRecord](l, inRouting)
 	for _, r := range rules {
 		addresses = append(addresses, filter(r.Unconfirmed, func(address string) bool { return fax.Names(r.Mail, address) })...)
 	}
+	destinations, destinationsErr := readAll[filingDestinationRecord](l, inFilingDestinations)
+	for _, t := range destinations {
+		if t.Unconfirmed {
+			addresses = append(addresses, t.Address)
+		}
+	}
 	slices.Sort(addresses)
-	return slices.Compact(addresses), err
+	return slices.Compact(addresses), cmp.Or(err, destinationsErr)
 }

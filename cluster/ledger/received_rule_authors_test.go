@@ -62,7 +62,7 @@ func TestUpgradeAsksOnceAboutUnknownAddresses(t *testing.T) {
 		{FinishUpgrade{At: 1, Level: Revision10}, "[gone@example.org home@example.net]"},
 		{rule("new", "pharmacy@example.org"), "[gone@example.org home@example.net]"},
 		{rule("old", "gone@example.org"), "[home@example.net]"},
-		{SetAlarm{Source: UnconfirmedAddressesAlarm, Text: "check", ID: "a"}, "[home@example.net]"},
+		{SetAlarm{Source: UnconfirmedAddressesAlarm, Text: "home@example.net", ID: "a"}, "[home@example.net]"},
 		{AcknowledgeAlarm{ID: "a", At: 5}, "[]"},
 		{FinishUpgrade{At: 9, Level: Revision10}, "[]"},
 	} {

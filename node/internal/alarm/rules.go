@@ -25,7 +25,7 @@ func RuleFaults(orphans map[string][]string) (faults []Condition) {
 	return faults
 }
 
-// AddressFaults returns a fault that asks about the mail addresses of rules that may be a leaver's, if there are any.
+// AddressFaults returns a fault that asks about the mail addresses that may be a leaver's, if there are any.
 func AddressFaults(addresses []string) []Condition {
 	if len(addresses) == 0 {
 		return nil
@@ -33,7 +33,7 @@ func AddressFaults(addresses []string) []Condition {
 	const maxNamed = 15
 	source, named := ledger.UnconfirmedAddressesAlarm, strings.Join(addresses[:min(len(addresses), maxNamed)], ", ")
 	return []Condition{{source.Kind, source.Subject, fmt.Sprintf(
-		"routing rules mail faxes to addresses that belong to no account (%d): %s; "+
+		"rules or destinations mail faxes to addresses that belong to no account (%d): %s; "+
 			"remove those of people who have left, then acknowledge this alarm", len(addresses), named)}}
 }
 

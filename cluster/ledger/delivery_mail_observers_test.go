@@ -59,7 +59,7 @@ func TestUpgradeEndsMailOfEveryFaxToAdministrators(t *testing.T) {
 		must(t, l, mailTo(name, fax.MailReceived))
 	}
 	refused(t, l, fax.Invalid, mailTo("chief", fax.MailAllReceived)) // as a member of release 0.9 does
-	for at := range fax.Millis(2) { // a new leader may repeat the command
+	for at := range fax.Millis(2) {                                  // a new leader may repeat the command
 		must(t, l, FinishUpgrade{At: 1 + at, Level: Revision10, Node: "north"})
 	}
 	must(t, l, Receive{Fax: fax.ReceivedFax{ID: "r1", Node: "north", At: 5, Assigned: []string{"nurse"}}})

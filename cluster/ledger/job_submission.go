@@ -335,11 +335,13 @@ func (j *jobRecord) setTo(number string) {
 	}
 }
 
-// holdForArea holds a queued job whose number, as typed, is among numbers.
+// holdForArea holds a queued job whose number, as typed, is among numbers. The job has no canonical
+// number until its sender chooses one.
 func (j *jobRecord) holdForArea(numbers []string) {
 	if j.State == fax.Queued && slices.Contains(numbers, j.Number) {
 		j.State, j.ReasonCode = fax.Held, fax.HeldForArea.With()
 		j.Reason = j.ReasonCode.String()
+		j.setTo("")
 	}
 }
 

@@ -92,7 +92,9 @@ func TestUnlinkedDraftAsksAboutItsContact(t *testing.T) {
 	clerk, ctx := d.VisitOf(login(t, d, "clerk")), t.Context()
 	a, _, _ := w.ledger.Account("clerk")
 	editEntry(t, clerk, nil, faxEntry("weber", "0401"))
-	w.must(ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401", Name: "weber"}}}})
+	old := fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401", Name: "weber"}}, Updated: now() - 60_000}
+	w.must(ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: old})
+	w.upgrade()
 	if all, err := clerk.Doubts(ctx, []string{"0401"}); err != nil || all != nil {
 		t.Errorf("an unchanged contact causes the questions %+v, %v", all, err)
 	}
@@ -102,6 +104,16 @@ func TestUnlinkedDraftAsksAboutItsContact(t *testing.T) {
 	}
 	_, err := clerk.Submit(ctx, fax.Order{ID: "draft", Number: "0401", Upload: upload(t, d, clerk.Session(), "PAGE one")})
 	wantKind(t, "sending without a choice", err, fax.Invalid)
+
+	editEntry(t, clerk, faxEntry("weber", "0402"), nil)
+	for _, when := range []string{"before", "after"} {
+		if all, err := clerk.Doubts(ctx, []string{"0401"}); err != nil || len(all) != 1 {
+			t.Errorf("%s the next save, a deleted contact causes the questions %+v, %v", when, all, err)
+		}
+		if err := clerk.SaveDraft(ctx, wantDraftTo(t, clerk, "0401")); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 func TestChangedContactRemovesSignature(t *testing.T) {
@@ -124,4 +136,17 @@ func TestChangedContactRemovesSignature(t *testing.T) {
 	f.order.Number, f.order.Marks[1].By = "0402", "admin"
 	_, err := f.clerk.SubmitTold(ctx, f.order, nil)
 	wantKind(t, "the signature for another number", err, fax.Invalid)
+}
+
+func TestDraftFromBeforeARestoreMayHaveBeenSent(t *testing.T) {
+	d, w, _ := withBooks(t)
+	clerk := d.VisitOf(login(t, d, "clerk"))
+	if err := clerk.SaveDraft(t.Context(), fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401"}}}); err != nil {
+		t.Fatal(err)
+	}
+	saved := wantDraftTo(t, clerk, "0401")
+	w.must(ledger.SetAlarm{Source: fax.AlarmSource{Kind: fax.AlarmHistory}, ID: "a1", Text: "restored", At: saved.Updated + 1})
+	if note := wantDraftTo(t, clerk, "0401").Note; saved.Note != "" || note == "" {
+		t.Errorf("the note is %q before the restore, and %q after it", saved.Note, note)
+	}
 }

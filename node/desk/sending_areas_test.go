@@ -189,6 +189,18 @@ func TestSenderChoosesTheArea(t *testing.T) {
 		t.Errorf("the corrected fax is %s (%s), %v", j.State, j.Reason, err)
 	}
 
+	if _, err := clerk.Submit(ctx, order("stopped")); err != nil {
+		t.Fatal(err)
+	}
+	if j, err := clerk.Direct(ctx, "stopped", fax.Cancelled); err != nil || j.To != "" {
+		t.Fatalf("the stopped fax has the guess %q, %v", j.To, err)
+	}
+	_, err = clerk.Resend(ctx, "stopped", fax.Order{ID: "guessed"})
+	wantKind(t, "a resend without an area", err, fax.Invalid)
+	if j, err := clerk.Resend(ctx, "stopped", fax.Order{ID: "resent", Number: there}); err != nil || j.To != there {
+		t.Errorf("the resend goes to %s, %v", j.To, err)
+	}
+
 	to := []fax.Recipient{{Number: "030 5550102"}, {Number: "6663177"}}
 	wantStates := func(id string, want ...fax.State) {
 		if _, err := clerk.SubmitOrder(ctx, order(id), to, nil); err != nil {

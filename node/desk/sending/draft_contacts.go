@@ -1,6 +1,7 @@
 package sending
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,6 +15,21 @@ import (
 
 var contactFollowed = fax.DeclareMessage("draft-contact-followed",
 	"the address book has a new fax number for %s, and this draft now uses it")
+
+// storedDrafts returns the drafts of a. Release 0.9 stored no links, so each named recipient of its drafts gets
+// that of a deleted entry, which causes a question unless an entry of that name has the number.
+func (s Sending) storedDrafts(a fax.Account) ([]fax.Draft, error) {
+	drafts, err := s.Ledger.Drafts(a)
+	upgraded, upgradedErr := s.Ledger.UpgradedTo10()
+	for i, d := range drafts {
+		for _, to := range d.To {
+			if d.Updated < upgraded && d.Contacts == nil && to.Name != "" {
+				drafts[i].Contacts = append(drafts[i].Contacts, fax.Contact{Name: to.Name, Number: to.Number, Book: a.Roams()})
+			}
+		}
+	}
+	return drafts, cmp.Or(err, upgradedErr)
+}
 
 // linkContacts returns d, the next version of old, with a link for each recipient that has the name and
 // number of an address book entry. Other local numbers get their area code, because the draft may be sent

@@ -86,7 +86,7 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	for i := range d.Documents {
 		d.Documents[i].Name = naming.Clip(strings.ToValidUTF8(d.Documents[i].Name, "?"), fax.MaxTitle)
 	}
-	drafts, err := s.Ledger.Drafts(a)
+	drafts, err := s.storedDrafts(a)
 	if err != nil {
 		return err
 	}

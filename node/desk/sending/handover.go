@@ -164,7 +164,25 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 	for i := 0; i < len(all) && err == nil; i++ {
 		all[i], err = s.followContacts(all[i])
 	}
-	return all, err
+	if len(all) == 0 || err != nil {
+		return nil, err
+	}
+	return all, s.noteLostPeriod(all)
+}
+
+var mayHaveBeenSent = fax.DeclareMessage("draft-may-be-sent",
+	"this draft may have been sent before a restore or rollback; ask the receiver before you send it")
+
+// noteLostPeriod adds a note to the drafts that were last saved before the cluster lost a part of its history.
+func (s Sending) noteLostPeriod(drafts []fax.Draft) error {
+	alarms, err := s.Ledger.Alarms() // the latest first
+	at := slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.AlarmSource == fax.AlarmSource{Kind: fax.AlarmHistory} })
+	for i, d := range drafts {
+		if at >= 0 && d.Updated < alarms[at].Raised {
+			drafts[i].Note = mayHaveBeenSent.With().String()
+		}
+	}
+	return err
 }
 
 // maxColleagues limits the suggestions for HandDraft.

@@ -30,7 +30,7 @@ func (s Sending) areas() numbering.Areas {
 
 // choices returns, for each number, the choice that its sender must make, or nil.
 func (s Sending) choices(ctx context.Context, a fax.Account, numbers []string) ([]*fax.Doubt, error) {
-	drafts, err := s.Ledger.Drafts(a)
+	drafts, err := s.storedDrafts(a)
 	linked, named := map[string][]fax.Contact{}, map[string]fax.Recipient{}
 	for _, d := range drafts {
 		for _, c := range d.Contacts {
@@ -50,7 +50,7 @@ func (s Sending) choices(ctx context.Context, a fax.Account, numbers []string) (
 }
 
 // choice is choices for one number. to and linked are its recipient and its contacts in the caller's drafts, if any.
-// A recipient without a link, as in a draft of release 0.9, is compared with the entries of its name.
+// A recipient without a link is compared with the entries of its name.
 func (s Sending) choice(ctx context.Context, a fax.Account, number string, to fax.Recipient, linked []fax.Contact) (*fax.Doubt, error) {
 	named, err := s.namedNumbers(ctx, a, to)
 	if err != nil {
@@ -59,7 +59,7 @@ func (s Sending) choice(ctx context.Context, a fax.Account, number string, to fa
 	for _, c := range linked {
 		current, changed, err := s.currentNumbers(c)
 		if len(current) == 0 { // the contact may have been added again
-			current = slices.DeleteFunc(named, func(n string) bool { return n == number })
+			current, changed = named, !s.includes(named, number)
 		}
 		if changed || err != nil {
 			return newChoice(contactChanged, c, append(current, number)), err
@@ -124,9 +124,9 @@ func (s Sending) chosenNumber(ctx context.Context, a fax.Account, number string,
 	return number, err
 }
 
-// checkAreaChosen refuses a correction of j that leaves open the area for which j is held.
+// checkAreaChosen refuses a correction or resend of j that leaves open the area for which j was held.
 func (s Sending) checkAreaChosen(j fax.Job, number string) error {
-	if readings, certain := s.areas().Readings(number); j.NeedsArea() && readings != nil && !certain {
+	if readings, certain := s.areas().Readings(number); j.To == "" && j.Number != "" && readings != nil && !certain {
 		return fax.Errorf(fax.Invalid, "the number needs its area code; enter one of these: %s", phone.Mask(strings.Join(readings, ", ")))
 	}
 	return nil

@@ -96,6 +96,9 @@ func (s Sending) addressResend(ctx context.Context, a fax.Account, o fax.Order, 
 		return err
 	}
 	number, err := s.chosenNumber(ctx, a, o.Number, o.Confirm)
+	if err == nil {
+		err = s.checkAreaChosen(old, cmp.Or(number, old.Number))
+	}
 	switch {
 	case err != nil:
 		return err

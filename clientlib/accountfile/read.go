@@ -61,7 +61,7 @@ var headings = map[field]string{
 	mail:        "mail email mailaddress emailaddress emailadresse courriel correo メール メールアドレス",
 	faxNumber:   "fax faxnumber faxnumbers faxno facsimiletelephonenumber telefax faxnummer faxnr telecopie numerodefax fax番号 ファクス番号",
 	enabled:     "enabled accountenabled isenabled active accountactive isactive aktiv kontoaktiv aktiviert actif activo 有効",
-	disabled: "disabled accountdisabled isdisabled inactive deactivated suspended blocked blockcredential blocksignin signinblocked " +
+	disabled: "disabled accountdisabled isdisabled inactive deactivated suspended locked blocked blockcredential blocksignin signinblocked " +
 		"gesperrt kontogesperrt deaktiviert inaktiv desactive inactif desactivado inactivo 無効",
 	fullName:   "fullname displayname anzeigename vollstandigername nomcomplet nombrecompleto 氏名 表示名",
 	anyName:    "name nom nombre 名前",

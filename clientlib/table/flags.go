@@ -45,6 +45,9 @@ var (
 	fillerWords = regexp.MustCompile(`^contact |\b(yes no|no yes|ja nein|[yjnc]|has|is|flag|status|date|marketing)\b`)
 )
 
+// consentDetails mark a column that describes a consent instead of giving it.
+var consentDetails = words("date datum note notes comment comments source")
+
 // phrase returns the words of the heading without those that any yes/no column may have.
 func (h heading) phrase() string {
 	return strings.Join(words(fillerWords.ReplaceAllString(strings.Join(h.words, " "), "")), " ")
@@ -56,7 +59,7 @@ func (h heading) consentField() string {
 	name := h.phrase()
 	out, in := optOutName.FindStringSubmatch(name), optInName.FindStringSubmatch(name)
 	isOut := out != nil && (intake.SaysFax(name) || out[0] == name)
-	isIn := in != nil && (intake.SaysFax(name) || in[0] == name && strings.Contains(name, "opt"))
+	isIn := in != nil && (intake.SaysFax(name) || in[0] == name && strings.Contains(name, "opt")) && !h.has(consentDetails)
 	switch {
 	case isOut && out[1] == "", isIn && in[1] != "":
 		return optOut

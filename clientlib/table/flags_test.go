@@ -61,7 +61,8 @@ func TestOptOutColumns(t *testing.T) {
 }
 
 func TestOtherColumnsAreNoOptOuts(t *testing.T) {
-	for _, name := range []string{"Email Opt Out", "Do Not Call", "SMS Opt-In", "Medicare Opt Out", "Consent", "Orthodontist Fax", "Fax Oktober", "Fax No", "Expired"} {
+	for _, name := range []string{"Email Opt Out", "Do Not Call", "SMS Opt-In", "Medicare Opt Out", "Consent", "Orthodontist Fax", "Fax Oktober", "Fax No", "Expired",
+		"Fax Consent Date", "Fax Consent Notes"} {
 		if field := columnOf(name).field; field == optOut || field == optIn {
 			t.Errorf("%s is read as %s", name, field)
 		}

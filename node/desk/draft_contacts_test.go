@@ -106,14 +106,16 @@ func TestUnlinkedDraftAsksAboutItsContact(t *testing.T) {
 	wantKind(t, "sending without a choice", err, fax.Invalid)
 
 	editEntry(t, clerk, faxEntry("weber", "0402"), nil)
-	for _, when := range []string{"before", "after"} {
-		if all, err := clerk.Doubts(ctx, []string{"0401"}); err != nil || len(all) != 1 {
-			t.Errorf("%s the next save, a deleted contact causes the questions %+v, %v", when, all, err)
-		}
-		if err := clerk.SaveDraft(ctx, wantDraftTo(t, clerk, "0401")); err != nil {
-			t.Fatal(err)
+	wantQuestion := func(v *Visit, after string, err error) {
+		t.Helper()
+		if all, doubtsErr := v.Doubts(ctx, []string{"0401"}); cmp.Or(err, doubtsErr) != nil || len(all) != 1 {
+			t.Errorf("after %s, a deleted contact causes the questions %+v, %v", after, all, cmp.Or(err, doubtsErr))
 		}
 	}
+	other := d.VisitOf(login(t, d, "other"))
+	wantQuestion(clerk, "the upgrade", nil)
+	wantQuestion(other, "a handover", clerk.HandDraft(ctx, "draft", "other", ""))
+	wantQuestion(other, "a save", other.SaveDraft(ctx, wantDraftTo(t, other, "0401")))
 }
 
 func TestChangedContactRemovesSignature(t *testing.T) {

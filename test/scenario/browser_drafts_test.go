@@ -76,7 +76,7 @@ func TestBrowserDraftFollowsContact(t *testing.T) {
 	writeDraft()
 	setNumber("0203")
 	b.do("try to send it", chromedp.Click(chromedp.ID("go")))
-	b.awaitText("0202 is not the fax number of Pharmacy")
+	b.awaitText("do not have 0202 as the fax number of Pharmacy")
 	b.checkAccessibility("the choice of a number")
 	b.expect(`document.activeElement.id`, "confirm-0")
 	b.script(`document.activeElement.value = "0203"`)

@@ -16,11 +16,16 @@ import (
 var contactFollowed = fax.DeclareMessage("draft-contact-followed",
 	"the address book has a new fax number for %s, and this draft now uses it")
 
-// storedDrafts returns the drafts of a. Release 0.9 stored no links, so each named recipient of its drafts gets
-// that of a deleted entry, which causes a question unless an entry of that name has the number.
+// storedDrafts returns the drafts of a with their links; see linkOlderDrafts.
 func (s Sending) storedDrafts(a fax.Account) ([]fax.Draft, error) {
 	drafts, err := s.Ledger.Drafts(a)
-	upgraded, upgradedErr := s.Ledger.UpgradedTo10()
+	return drafts, cmp.Or(err, s.linkOlderDrafts(a, drafts))
+}
+
+// linkOlderDrafts gives each named recipient in a draft of release 0.9, which stored no links, that of a
+// deleted entry. It causes a question unless an entry of that name has the number.
+func (s Sending) linkOlderDrafts(a fax.Account, drafts []fax.Draft) error {
+	upgraded, err := s.Ledger.UpgradedTo10()
 	for i, d := range drafts {
 		for _, to := range d.To {
 			if d.Updated < upgraded && d.Contacts == nil && to.Name != "" {
@@ -28,7 +33,7 @@ func (s Sending) storedDrafts(a fax.Account) ([]fax.Draft, error) {
 			}
 		}
 	}
-	return drafts, cmp.Or(err, upgradedErr)
+	return err
 }
 
 // linkContacts returns d, the next version of old, with a link for each recipient that has the name and

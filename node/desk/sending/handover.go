@@ -54,6 +54,10 @@ func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string
 	if give != nil {
 		to = s.standIn(named, a)
 	}
+	d, err = s.linkContacts(ctx, a, d, d) // the colleague cannot read the caller's address book
+	if err != nil {
+		return err
+	}
 	if d, err = s.passSignatures(d, a, to); err != nil {
 		return err
 	}
@@ -161,6 +165,7 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 		return nil, err
 	}
 	all, err := sight.Of(s.Office, a).Drafts(access.Now())
+	err = cmp.Or(err, s.linkOlderDrafts(a, all))
 	for i := 0; i < len(all) && err == nil; i++ {
 		all[i], err = s.followContacts(all[i])
 	}

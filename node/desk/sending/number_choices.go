@@ -15,7 +15,7 @@ import (
 // Reasons why the sender must choose a number.
 var (
 	entryLacksArea = fax.DeclareMessage("number-without-area", "%s has no area code in the address book entry %s.")
-	contactChanged = fax.DeclareMessage("number-contact-changed", "%s is not the fax number of %s in the address book.")
+	contactChanged = fax.DeclareMessage("number-contact-changed", "Your address books do not have %s as the fax number of %s.")
 )
 
 func newChoice(code fax.MessageCode, c fax.Contact, numbers []string) *fax.Doubt {
@@ -127,7 +127,7 @@ func (s Sending) chosenNumber(ctx context.Context, a fax.Account, number string,
 // checkAreaChosen refuses a correction or resend of j that leaves open the area for which j was held.
 func (s Sending) checkAreaChosen(j fax.Job, number string) error {
 	if readings, certain := s.areas().Readings(number); j.To == "" && j.Number != "" && readings != nil && !certain {
-		return fax.Errorf(fax.Invalid, "the number needs its area code; enter one of these: %s", phone.Mask(strings.Join(readings, ", ")))
+		return fax.Errorf(fax.Invalid, "the number needs its area code; send the fax to one of these: %s", phone.Mask(strings.Join(readings, ", ")))
 	}
 	return nil
 }

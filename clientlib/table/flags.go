@@ -45,8 +45,14 @@ var (
 	fillerWords = regexp.MustCompile(`^contact |\b(yes no|no yes|ja nein|[yjnc]|has|is|flag|status|date|marketing)\b`)
 )
 
-// consentDetails mark a column that describes a consent instead of giving it.
-var consentDetails = words("date datum note notes comment comments source")
+// describesConsent reports whether c has the date or the notes of a consent that another of the columns gives.
+func describesConsent(c column, columns []column) bool {
+	isDetail := func(c column) bool {
+		h := headingOf(c.name)
+		return h.has(words("date datum note notes comment comments source")) && !h.has(words("expiry expiration ablauf"))
+	}
+	return c.field == optIn && isDetail(c) && slices.ContainsFunc(columns, func(o column) bool { return o.field == optIn && !isDetail(o) })
+}
 
 // phrase returns the words of the heading without those that any yes/no column may have.
 func (h heading) phrase() string {
@@ -59,7 +65,7 @@ func (h heading) consentField() string {
 	name := h.phrase()
 	out, in := optOutName.FindStringSubmatch(name), optInName.FindStringSubmatch(name)
 	isOut := out != nil && (intake.SaysFax(name) || out[0] == name)
-	isIn := in != nil && (intake.SaysFax(name) || in[0] == name && strings.Contains(name, "opt")) && !h.has(consentDetails)
+	isIn := in != nil && (intake.SaysFax(name) || in[0] == name && strings.Contains(name, "opt"))
 	switch {
 	case isOut && out[1] == "", isIn && in[1] != "":
 		return optOut
@@ -73,7 +79,7 @@ func (h heading) consentField() string {
 // empty cell gives no consent. An explicit refusal holds for every row with the same number.
 func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 	for i, c := range columns {
-		if c.field != optOut && c.field != optIn {
+		if c.field != optOut && c.field != optIn || describesConsent(c, columns) {
 			continue
 		}
 		count, unanswered := 0, c.field == optIn && !slices.ContainsFunc(rows, func(row record) bool { return row.has(i) })

@@ -61,8 +61,7 @@ func TestOptOutColumns(t *testing.T) {
 }
 
 func TestOtherColumnsAreNoOptOuts(t *testing.T) {
-	for _, name := range []string{"Email Opt Out", "Do Not Call", "SMS Opt-In", "Medicare Opt Out", "Consent", "Orthodontist Fax", "Fax Oktober", "Fax No", "Expired",
-		"Fax Consent Date", "Fax Consent Notes"} {
+	for _, name := range []string{"Email Opt Out", "Do Not Call", "SMS Opt-In", "Medicare Opt Out", "Consent", "Orthodontist Fax", "Fax Oktober", "Fax No", "Expired"} {
 		if field := columnOf(name).field; field == optOut || field == optIn {
 			t.Errorf("%s is read as %s", name, field)
 		}
@@ -75,6 +74,9 @@ func TestRowsWithoutFax(t *testing.T) {
 		{"Do Not Fax\nA,(212) 555-0102,no\nB,+1 212 555 0102,yes\nC,312 555 0102,no", "AB"},
 		{"Fax Consent\nA,0305550101,yes\nB,0305550101,\nC,0305550102,yes\nD,0305550102,no", "BCD"},
 		{"Fax Consent\nA,0305550101,\nB,0305550102,", "AB"},
+		{"Fax Consent,Fax Consent Date,Fax Consent Notes\nA,0305550101,yes,2026-03-01,\nB,0305550102,no,,", "B"},
+		{"Fax Consent Date\nA,0305550101,2026-03-01\nB,0305550102,", "AB"},
+		{"Fax Consent,Fax Consent Expiry Date\nA,0305550101,yes,2020-05-01", "A"},
 		{"Fax Opt Out\nA,0305550101,\nB,0305550102,", ""},
 		{"Fax Opt Out Date\nA,0305550101,2026-03-01\nB,0305550102,", "A"},
 	} {

@@ -309,9 +309,9 @@ func (a audit) checkDeliveries() {
 	for _, name := range files {
 		data, err := os.ReadFile(name)
 		a.must("read the folder", err)
-		pages, err := marksIn(data)
+		first, err := firstMarkIn(data)
 		a.must("read "+name, err)
-		filed[pages[0]]++
+		filed[first]++
 	}
 	for _, in := range a.arrivals {
 		if in.caller == "" {

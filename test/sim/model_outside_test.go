@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -39,11 +40,15 @@ func (m mark) image() *t4.Bitmap {
 	return b
 }
 
-func markOn(b *t4.Bitmap) (m mark) {
+func markOn(b *t4.Bitmap) mark {
 	row := markRows / 2
 	if b.Height < 4*markRows { // an answer code moves the mark down
 		row = b.Height - row
 	}
+	return markInRow(b, row)
+}
+
+func markInRow(b *t4.Bitmap, row int) (m mark) {
 	for bar := range 16 {
 		m |= mark(b.Pix[row*b.Stride+barBytes+bar*barBytes+barBytes/2]&1) << bar
 	}
@@ -74,6 +79,21 @@ func marksIn(file []byte) (d marks, err error) {
 		}
 	}
 	return d, err
+}
+
+// firstMarkIn returns the mark on the first page of a saved file, which may have a warning below it.
+func firstMarkIn(file []byte) (mark, error) {
+	f, err := tiff.Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		return 0, err
+	}
+	b, _, err := f.Page(0)
+	for row := 0; err == nil && row < b.Height; row++ {
+		if m := markInRow(b, row); m != 0 && bytes.Equal(b.Row(row), m.image().Row(0)) {
+			return m, nil
+		}
+	}
+	return 0, cmp.Or(err, errors.New("the first page has no mark"))
 }
 
 // A machine says how the fax machine at a number behaves.

@@ -68,6 +68,9 @@ func Parse(raw []byte) (File, error) {
 			}
 			f[name] = append(f[name], entry{v, n.Line})
 		}
+		if name == "settings" {
+			f[name] = withoutFormerDefaults(f[name])
+		}
 		return nil
 	})
 }

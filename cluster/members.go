@@ -179,7 +179,7 @@ func (c *Cluster) Understood(command ledger.Command) bool {
 
 // ReleaseFault names the members whose release is too old for this node to commit changes, or returns "".
 func (c *Cluster) ReleaseFault() string {
-	if err := members.CheckFloor(c.ledger); err != nil {
+	if err := members.CheckFloor(c.ledger, c.table.Alive); err != nil {
 		return err.Error()
 	}
 	return ""

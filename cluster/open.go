@@ -188,6 +188,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		Raft:   c.raft,
 		Island: c.island,
 		Leader: c.Leader,
+		Alive:  c.table.Alive,
 		Call:   c.Call,
 		Slack:  c.leaderSlack,
 		Logger: c.opt.Logger,

@@ -111,9 +111,9 @@ func (w *testCluster) addLostMember(level int) fax.Node {
 
 var someNote = ledger.Note{Activity: fax.Activity{At: 1, Who: "admin", What: "look"}}
 
-// A member of any release below the floor is named and stops all work, until it is removed.
+// A lost member of a release below StoppedFloor is named and stops all work, until it is removed.
 func TestLostMemberBelowFloor(t *testing.T) {
-	for _, level := range []int{0, ledger.Revision2, ledger.Floor - 1} {
+	for _, level := range []int{0, ledger.Revision2, ledger.StoppedFloor - 1} {
 		t.Run(fmt.Sprint(level), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, w *testCluster) {
 				north := w.nodes["north"]
@@ -139,10 +139,28 @@ func TestLostMemberBelowFloor(t *testing.T) {
 	}
 }
 
+// After a skipped release, the first node works while the other is still stopped, but commits nothing that it lacks.
+func TestStoppedMemberOfASkippedRelease(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		north := w.nodes["north"]
+		w.addLostMember(ledger.StoppedFloor)
+		if _, err := north.Propose(testContext(t), someNote); err != nil || north.ReleaseFault() != "" {
+			t.Errorf("a change ends with %v while the fault is %q; want neither", err, north.ReleaseFault())
+		}
+		_, refusal := north.Propose(testContext(t), ledger.ExpireCredentials{})
+		if fax.KindOf(refusal) != fax.Unavailable || !strings.Contains(refusal.Error(), "not yet upgraded: old") {
+			t.Errorf("a command of the skipped release: %v; want a refusal that names the member", refusal)
+		}
+		if err := members.CheckFloor(north.ledger, func() []string { return []string{"old"} }); err == nil {
+			t.Error("the member may run beside this release")
+		}
+	})
+}
+
 // A change right after the start waits for the other members to record their upgrade.
 func TestChangeWaitsForJointUpgrade(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
-		north, old := w.nodes["north"], w.addLostMember(ledger.Floor-1)
+		north, old := w.nodes["north"], w.addLostMember(ledger.StoppedFloor-1)
 		time.AfterFunc(time.Second, func() {
 			old.Knows = ledger.Floor
 			if _, err := north.Propose(t.Context(), ledger.PutNode{Node: old}); err != nil {
@@ -159,7 +177,7 @@ func TestChangeWaitsForJointUpgrade(t *testing.T) {
 func TestIslandIgnoresFloor(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
-		w.addLostMember(ledger.Floor - 1)
+		w.addLostMember(ledger.StoppedFloor - 1)
 		w.waitConverged()
 		northAddr := w.nodes["north"].PeerAddr().String()
 		w.nodes["south"].Close()

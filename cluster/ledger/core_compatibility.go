@@ -12,8 +12,13 @@ import (
 const Newest = max(len(commandTable)-1, Revision10)
 
 // Floor is the level of the previous release, the only one beside which this release works. Callers
-// may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
+// may assume that every running member supports it, because members.MayCommit refuses their commands otherwise.
 const Floor = Revision9
+
+// StoppedFloor is the level of the release before the previous one. A member that was stopped at that level lets
+// the others work, so that a cluster which skips a release need not start all its nodes at once. Until that
+// member is upgraded, the leader refuses the commands that it lacks.
+const StoppedFloor = Revision8
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -56,15 +57,15 @@ func MaySubmit(l *ledger.Ledger, cmd ledger.Command) error {
 }
 
 // CheckFloor returns an error that names the members below ledger.Floor, if there are any. A member
-// that is down counts with the release that it ran last.
-func CheckFloor(l *ledger.Ledger) error {
+// that is down counts with the release that it ran last, unless that has ledger.StoppedFloor. alive lists the others.
+func CheckFloor(l *ledger.Ledger, alive func() []string) error {
 	if l.Supports(ledger.Floor) {
 		return nil
 	}
 	nodes, _ := l.Nodes() // a damaged ledger stops the node with its own error
 	var tooOld []string
 	for _, n := range nodes {
-		if n.Knows < ledger.Floor {
+		if n.Knows < ledger.StoppedFloor || n.Knows < ledger.Floor && slices.Contains(alive(), n.Name) {
 			tooOld = append(tooOld, n.Name)
 		}
 	}
@@ -77,11 +78,11 @@ func CheckFloor(l *ledger.Ledger) error {
 
 // MayCommit returns the error of CheckFloor, unless cmd is needed until that error is resolved. An
 // island does not call it, because its commands reach other nodes only in a later merge.
-func MayCommit(l *ledger.Ledger, cmd ledger.Command) error {
+func MayCommit(l *ledger.Ledger, cmd ledger.Command, alive func() []string) error {
 	if neededBelowFloor(cmd) && l.SupportsCommand(cmd) {
 		return nil
 	}
-	return CheckFloor(l)
+	return CheckFloor(l, alive)
 }
 
 func neededBelowFloor(cmd ledger.Command) bool {

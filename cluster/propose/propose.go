@@ -48,6 +48,7 @@ type Config struct {
 	Raft   *consensus.Node
 	Island *island.Island
 	Leader func() string
+	Alive  func() []string // the members that are up
 	Call   func(ctx context.Context, node, method string, body []byte) ([]byte, error)
 	Slack  func() time.Duration // extends the timeouts for a distant leader; may be nil
 	Logger *slog.Logger
@@ -178,7 +179,7 @@ type proposal struct {
 // If it becomes an island meanwhile, it applies the command as commit describes.
 func (p *Proposer) awaitFloor(ctx context.Context, q *proposal) (ledger.Result, error) {
 	for {
-		err := members.MayCommit(p.cfg.Ledger, q.cmd)
+		err := members.MayCommit(p.cfg.Ledger, q.cmd, p.cfg.Alive)
 		if err == nil || time.Since(p.started) > p.extended(Time) || pause.For(ctx, maxBackoff) != nil {
 			return ledger.Result{}, err
 		}

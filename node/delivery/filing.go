@@ -51,8 +51,10 @@ func FilingsAcrossZones(l *ledger.Ledger, node string, folders []Folder, mail Ki
 
 func (f filer) annotate(o *ledger.Outcome, d ledger.Delivery, fault error, unsure bool) {
 	warning, _ := f.warnings.LoadAndDelete(d.Event.ID)
-	o.Refused, o.Unsure = errors.As(fault, &paperRefusal{}), unsure
-	o.Warning, _ = warning.(string)
+	if f.ledger.Supports(ledger.Floor) { // or the outcome could not be stored; see ledger.StoppedFloor
+		o.Refused, o.Unsure = errors.As(fault, &paperRefusal{}), unsure
+		o.Warning, _ = warning.(string)
+	}
 }
 
 func (f filer) serves(target fax.Target) bool {

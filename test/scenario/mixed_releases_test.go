@@ -213,7 +213,7 @@ func (r *rollingFixture) expectJoinRefused(t *testing.T, previous string) {
 
 // TestNodeTooOld upgrades one node of a cluster that has skipped a release; FAXMESH_TOO_OLD names
 // its faxmeshd. That node refuses changes and names the others, but keeps the fax that it receives.
-// The fax is filed once one of them is upgraded, and the other, which never returns, is removed.
+// The fax is filed once one of them is upgraded and the other is stopped. That one never returns, and is removed.
 func TestNodeTooOld(t *testing.T) {
 	t.Parallel()
 	ground.Long(t, "TestLostMemberBelowFloor of package cluster")
@@ -257,12 +257,9 @@ func TestNodeTooOld(t *testing.T) {
 	south.proc.stop(t)
 	north.run(t)
 	west.run(t)
-	waitUntil(t, "only the lost node is too old", readyTimeout, func() bool {
-		status, _ := l.runCommand(t, nil, "faxmeshd", "status", "--data", "west")
-		return strings.Contains(status, "too old: south;")
-	})
-	l.mustRun(t, "faxmeshd", "remove", south.name, "--data", "west")
 	admin = west.login(t, "admin", adminPassword)
+	waitUntil(t, "the stopped node does not hold the others up", readyTimeout, func() bool { return change() == nil })
+	l.mustRun(t, "faxmeshd", "remove", south.name, "--data", "west")
 	if err := change(); err != nil {
 		t.Errorf("a change after the removal: %v", err)
 	}

@@ -148,7 +148,7 @@ func (p *plan) add(r report, entry directory.Person, mayCreate bool) {
 	if regroup || known.Account == "" && hasAccount {
 		c.MemberOf, c.Grants = next.MemberOf, p.mapper.Grants(next.MemberOf)
 	}
-	if p.decidesGroups {
+	if p.decidesGroups && p.ledger().Supports(ledger.Floor) { // see ledger.StoppedFloor
 		c.Unseen = p.unseen[r.person.ID]
 	}
 	preview, err := p.ledger().PreviewExternal(c)

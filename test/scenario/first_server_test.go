@@ -87,9 +87,9 @@ func TestThreeHosts(t *testing.T) {
 }
 
 // install follows "Your first server" up to the checklist, and returns the web address.
-func (h *debianHost) install(t *testing.T) string {
+func (h *debianHost) install(t *testing.T, oldNew ...string) string {
 	t.Helper()
-	return h.follow(t, "start/first-server.md", "admin:", "admin: "+adminPassword, "Again:", "Again: "+adminPassword)
+	return h.follow(t, "start/first-server.md", append(oldNew, "admin:", "admin: "+adminPassword, "Again:", "Again: "+adminPassword)...)
 }
 
 // join follows "Add a site" with a join command, and returns the web address.

@@ -139,7 +139,8 @@ func (o *organisation) install(t *testing.T) {
 	north.putPackage(t, previous)
 	core.putPackage(t, previous)
 
-	b := startChromium(t, chromedp.IgnoreCertErrors)(north.install(t), 1280, 900)
+	const newQuestion = "Folder for backups, on another disk (empty: choose it later):\n" // release 0.9 does not ask it
+	b := startChromium(t, chromedp.IgnoreCertErrors)(north.install(t, newQuestion, ""), 1280, 900)
 	b.followChecklist(pbxIP, "620", pbxPassword)
 	core.join(t, b.joinCommand(), o.dataCentre.name)
 	o.headOffice.server, o.dataCentre.server = north, core

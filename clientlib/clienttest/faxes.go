@@ -6,6 +6,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // lease is the lease time of an attempt.
@@ -59,6 +60,13 @@ func steps(current, target fax.Job) (steps []ledger.Command) {
 			Status: last.Status, Reason: cmp.Or(target.Reason, last.Reason), Remote: last.Remote, Details: last.Details, At: at})
 	}
 	return steps
+}
+
+// PutReading gives a received fax its recognized text.
+func (d *Desk) PutReading(id string, r *fax.Reading) {
+	d.put(ledger.OfferReading{Node: d.first, OCR: true})
+	d.put(ledger.ReadExisting{})
+	d.put(ledger.RecordReading{Fax: id, Received: true, Document: d.documents.put(search.EncodeReading(r), 0), OCR: true})
 }
 
 // PutReceived adds a received fax without publishing events.

@@ -36,11 +36,13 @@ const (
 	Unredacted // the fax would show content that its author meant to remove: confirm with Order.AllowUnredacted
 
 	Outdated // somebody else has acted on the fax since the version in the request
+
+	Unconfirmed // the pages may be about somebody else: confirm with FilingRequest.AllowUnconfirmed
 )
 
 var kindNames = [...]string{"internal", "invalid", "not-found", "not-allowed", "bad-login", "exists",
 	"busy", "unavailable", "too-large", "unsupported", "conflict", "full", "expired", "apart", "locked", "gone", "duplicate",
-	"code-required", "setup-required", "sign-on-pending", "incomplete", "unredacted", "outdated"}
+	"code-required", "setup-required", "sign-on-pending", "incomplete", "unredacted", "outdated", "unconfirmed"}
 
 // String returns the kind's stable name, such as "not-found".
 func (k Kind) String() string {

@@ -18,6 +18,8 @@ const (
 	ActionFiled        Action = "filed"         // the destination has confirmed it
 	ActionFilingFailed Action = "filing-failed" // the destination has refused it, or it has expired or was cancelled
 	ActionCancelFiling Action = "cancel-filing" // give up the pending filings of the fax
+
+	ActionOverrideDoubt Action = "override-doubt" // the user has confirmed whose paper it is, although the pages left a doubt
 )
 
 // FilingRequest sends the papers in a received fax to destinations, all of them or none.
@@ -34,7 +36,22 @@ type FilingRequest struct {
 	// Confirm allows a page to be in two papers for one destination, or to be there already. The latter leaves the task open.
 	Confirm bool `msgpack:"c,omitempty" json:"confirm,omitempty"`
 	List    List `msgpack:"l,omitempty" json:"list,omitempty"` // selects among the caller's departments
+	// Strict refuses a paper unless a page confirms its person and none seems to be about somebody else. By default, a paper
+	// is refused only if a page confirms another registered person. Both need a destination with a lookup.
+	Strict bool `msgpack:"s,omitempty" json:"strict,omitempty" needs:"checks of the pages"`
+	// AllowUnconfirmed overrides both refusals. The activity record notes that.
+	AllowUnconfirmed bool `msgpack:"u,omitempty" json:"allow_unconfirmed,omitempty"`
 }
+
+// Evidence says whether the recognized text of a paper shows the person for whom it is filed.
+type Evidence string
+
+// The kinds of evidence. The values are stored.
+const (
+	EvidenceConfirmed   Evidence = "confirmed"   // a page has the name with the date of birth or number, and none seems to be another's
+	EvidenceUnconfirmed Evidence = "unconfirmed" // no page has them, or one seems to be another's
+	EvidenceUnchecked   Evidence = "unchecked"   // the destination has no lookup, or the text was not available
+)
 
 // Paper is one document in a received fax.
 type Paper struct {
@@ -46,6 +63,8 @@ type Paper struct {
 
 	// Shown, if set, is the person whom the user has chosen. The lookup must still return the same name and date of birth.
 	Shown *FoundPerson `msgpack:"-" json:"-"`
+	// AllowUnconfirmed is FilingRequest.AllowUnconfirmed for this paper alone.
+	AllowUnconfirmed bool `msgpack:"-" json:"-"`
 }
 
 // FieldValue is the value of a FilingField.
@@ -78,6 +97,8 @@ type Filing struct {
 	SurplusIn []string `msgpack:"yi,omitempty" json:"surplus_in,omitempty"`
 	// Warning is the text that came with an HL7 receiver's confirmation.
 	Warning string `msgpack:"wa,omitempty" json:"warning,omitempty"`
+	// Evidence is confirmed, unconfirmed or unchecked. It says whether the pages showed the person when they were filed.
+	Evidence Evidence `msgpack:"ev,omitempty" json:"evidence,omitempty"`
 }
 
 // FiledPaper is the sidecar of a filed PDF, and the data that a webhook gets with it.

@@ -81,6 +81,8 @@ type FoundPerson struct {
 	Born     string `msgpack:"b,omitempty" json:"born,omitempty"`     // YYYY-MM-DD; FHIR may omit the day and the month
 	Inactive bool   `msgpack:"i,omitempty" json:"inactive,omitempty"` // the record is not in active use
 	Pages    []int  `msgpack:"p,omitempty" json:"pages,omitempty"`    // those that name a candidate, counted from 1
+	// ConfirmedOn lists those of the pages whose first name and date of birth, or number, are the candidate's.
+	ConfirmedOn []int `msgpack:"c,omitempty" json:"confirmed_on,omitempty"`
 }
 
 // FullName returns the given names and the surname.
@@ -88,9 +90,11 @@ func (p FoundPerson) FullName() string { return strings.TrimSpace(p.Given + " " 
 
 // FoundPeople is the result of a search, or the candidates of a fax.
 type FoundPeople struct {
-	People     []FoundPerson `msgpack:"p" json:"items"`                          // none of them is preferred
+	People     []FoundPerson `msgpack:"p" json:"items"`                          // candidates whom a page confirms come first
 	Incomplete bool          `msgpack:"i,omitempty" json:"incomplete,omitempty"` // the records system may have more
 	Pending    bool          `msgpack:"w,omitempty" json:"pending,omitempty"`    // the pages are still being read; ask again later
+	// Cuts lists the pages that confirm another candidate than the nearest earlier page that confirms one.
+	Cuts []int `msgpack:"c,omitempty" json:"cuts,omitempty"`
 }
 
 // LookupTest is the result of a search by an administrator.

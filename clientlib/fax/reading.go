@@ -74,6 +74,12 @@ func (b Box) Rotated(degrees int) Box {
 	return b
 }
 
+// Union returns the smallest box that contains b and other.
+func (b Box) Union(other Box) Box {
+	x, y := min(b.X, other.X), min(b.Y, other.Y)
+	return Box{X: x, Y: y, W: max(b.X+b.W, other.X+other.W) - x, H: max(b.Y+b.H, other.Y+other.H) - y}
+}
+
 // Code is a bar code.
 type Code struct {
 	Kind  string `msgpack:"k" json:"kind"`  // code128, code39, qr or datamatrix

@@ -7,9 +7,9 @@ type Snippet struct {
 	Match  string `msgpack:"m" json:"match"`                      // the words that were found
 	After  string `msgpack:"a,omitempty" json:"after,omitempty"`  // the words after Match, with a leading space
 
-	// With Query.Preview, Line tells the fax from others. Heading and Person are the paper's heading and whom it
-	// concerns, if it has both.
-	Line, Heading, Person string `msgpack:"-" json:"-"`
+	// With Query.Captions, Person is the one for whom the fax was filed, or whom it labels as the patient. Heading says
+	// what kind of paper it is, if that is known.
+	Person, Heading string `msgpack:"-" json:"-"`
 }
 
 // String returns the passage, or "" if s is nil.

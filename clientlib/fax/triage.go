@@ -134,8 +134,8 @@ type Query struct {
 	// Near lists the near matches of Words instead of the exact ones: up to MaxNear faxes on whose
 	// pages a word differs slightly, the closest first. There is no further page of them.
 	Near bool `msgpack:"nr,omitempty" needs:"near matches"`
-	// Preview gives each fax without a Snippet one that holds a telling line of its text in Before.
-	Preview bool `msgpack:"-"`
+	// Captions sets Snippet.Person and Snippet.Heading of each received fax that concerns a known person.
+	Captions bool `msgpack:"-"`
 	// NoSnippets omits the passages that match Words, so that no content is disclosed.
 	NoSnippets bool `msgpack:"-"`
 	// AddNear appends the near matches to a page with fewer than Limit faxes. For them, NearAfter

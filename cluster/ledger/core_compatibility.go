@@ -162,6 +162,8 @@ func neededFor(c Command) int {
 		need(Revision9, c.hasFilingDetails())
 	case NoteDelivery:
 		need(Revision9, c.hasFilingDetails())
+	case FileFax:
+		need(Revision10, slices.ContainsFunc(c.Papers, func(p StoredPaper) bool { return p.Check != nil }))
 	case PutFilingDestination:
 		need(Revision9, c.Destination.ClientCertificate != "" || len(c.Destination.SealedKeyPair) > 0)
 		need(Revision9, c.Destination.OldSecret != "" || c.Destination.OldUntil != 0)

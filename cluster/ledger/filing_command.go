@@ -28,6 +28,14 @@ type StoredPaper struct {
 	StoredPart  `msgpack:",inline"`
 	Destination string           `msgpack:"x,omitempty"`
 	Fields      []fax.FieldValue `msgpack:"v,omitempty"`
+	Check       *PaperCheck      `msgpack:"pc,omitempty"` // if the destination has a lookup; since Revision10
+}
+
+// PaperCheck is the result of comparing the pages of a paper with the person for whom it is filed.
+type PaperCheck struct {
+	Person     string       `msgpack:"n"` // the full name
+	Evidence   fax.Evidence `msgpack:"e"`
+	Overridden bool         `msgpack:"o,omitempty"` // the filer has overridden a doubt
 }
 
 const maxFilings = 50 // of one fax, without those of its parts
@@ -120,6 +128,7 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 			At:          c.At,
 			State:       fax.DeliveryPending,
 			Surplus:     len(earlier) > 0,
+			Evidence:    orZero(p.Check).Evidence,
 		}
 		d.nameCopies(&filings[i], f, earlier)
 	}
@@ -182,7 +191,14 @@ func (c FileFax) file(d *delta, p StoredPaper, filing fax.Filing, endsTask bool)
 	if isPart {
 		v.mine = cabinetsOf(v.turns)
 	}
-	r := filingRecord{Filing: filing, Worker: c.Worker, Filer: v.self, From: v.origins(), EndsTask: endsTask}
+	r := filingRecord{
+		Filing:   filing,
+		Person:   orZero(p.Check).Person,
+		Worker:   c.Worker,
+		Filer:    v.self,
+		From:     v.origins(),
+		EndsTask: endsTask,
+	}
 	f.Filings, f.MayBeFiled = append(f.Filings, r), false
 	v.handToDestination(r)
 	d.updateFiled(f, r, s)
@@ -190,6 +206,9 @@ func (c FileFax) file(d *delta, p StoredPaper, filing fax.Filing, endsTask bool)
 	event := f.event(fax.EventReceived, c.Node, c.At)
 	d.queueDelivery(fax.Delivery{ID: r.ID, Event: event, Target: filingTarget(r.Destination), Node: c.Node})
 	d.extend(d.timelineOf(refReceived+f.ID), timelineEntry{ID: c.ID, Action: fax.ActionFile, By: c.By, At: c.At, Filing: r.ID}, nil)
+	if orZero(p.Check).Overridden {
+		d.record(s.entry(string(fax.ActionOverrideDoubt), f.ID, r.Destination))
+	}
 	d.record(s.entry(string(fax.ActionFile), f.ID, r.Destination))
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 // outlives that.
 type filingRecord struct {
 	fax.Filing `msgpack:",inline"`
+	Person     string  `msgpack:"pn,omitempty"` // the name in the destination's lookup
 	Worker     Worker  `msgpack:"w"`
 	Filer      owner   `msgpack:"a"`
 	From       []owner `msgpack:"o"`           // the cabinets to which a failure returns
@@ -188,5 +189,15 @@ func (l *Ledger) Filings(id string) ([]fax.Filing, error) {
 			filings = append(filings, d.describeFiling(r))
 		}
 		return filings
+	})
+}
+
+// FiledFor returns the name of the person for whom a received fax was last filed, or "". Failed filings do not count.
+func (l *Ledger) FiledFor(id string) (string, error) {
+	return query(l.view, func(d *delta) (name string) {
+		for _, r := range filter(orZero(load[receivedRecord](d, inReceived, id)).Filings, filingRecord.counts) {
+			name = cmp.Or(r.Person, name)
+		}
+		return name
 	})
 }

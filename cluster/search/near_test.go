@@ -148,53 +148,14 @@ func TestSeekAgreesWithSortedList(t *testing.T) {
 	}))
 }
 
-func TestPreview(t *testing.T) {
-	x := openTexts(t, t.TempDir())
-	cases := [][2]string{
-		{"12/28 10:31 Lab P.1/2\rNorth Laboratory\rRe: results\rPatient:\rGreta Mueller, born 24.03.1961\rDear colleague \n", "Patient: Greta Mueller, born 24.03.1961"},
-		{"Cover \nBetreff: Ihre Anfrage vom Montag\rSehr geehrte \n", "Betreff: Ihre Anfrage vom Montag"},
-		{"Laboratory North 10:31\r~~ // x\rOrder form\rfor sterile gloves\rsize 7 \n", "Order form for sterile gloves"},
-		{"North Laboratory\rPatient number 12\rPatient Ida Berg\rBorn 24.03.1961\rSodium \n", "Patient Ida Berg Born 24.03.1961"},
-		{"Patient Referral Form\rName: Ida Maria Berg\rWard 7 \n", "Name: Ida Maria Berg"},
-		{"North Supplies\r2 Mill Lane, Fax (0113) 496 0528\rOrder of sterile gloves\rsize 7 \n", "Order of sterile gloves"},
-		{"Please call back, tel. 12 \n", "Please call back, tel. 12"},
-		{"a text of release four has no line ends and so is cut after twelve words \n", "a text of release four has no line ends and so is"},
-		{"\n", ""},
-		{"Patient: Ida Berg \nSodium \nPatient name: Eva Novak \n", ""},
-		{"Re: Mr Hartley \nRe: Mr Novak \nRe: Ms Berg \n", ""},
-		{"Patient: Ida Maria Berg \nPatient: Berq, Ida \n", "Patient: Ida Maria Berg"},
-		{"North Clinic\rName First name DOB\rBERG Ida 12.03.1950\rSodium \n", "BERG Ida 12.03.1950 Sodium"},
-		{"North Clinic\rI saw Ida Berg (born 12.03.1950) today \n", "Ida Berg"},
-		{"I saw Ida Berg (born 12.03.1950) \nI saw Eva Novak (born 1.2.1960) \n", ""},
-		{"Re: your urgent request \nRe: Ida Berg \n", "Re: your urgent request"},
-		{"FAX\rFrom admin\rPages 2, including this cover page\rSubject Lab results\rPlease call. \nRe: sodium \n", "Lab results"},
-		{"FAX\rSeiten 1, einschlieBlich Deckblatt\rBetreff Befund \n", "Befund"},
-		{"FAX\rPaginas 3, incluida esta\rAsunto Receta nueva \n", "Receta nueva"},
-		{"FAX\rFrom admin\rPages 2, including this cover page \nThe results have arrived \n", "The results have arrived"},
-		{"West Surgery\rPatient: Ida Maria Berg\rPages 3, including cover\rPlease call us today \n", "Patient: Ida Maria Berg"},
-		{"West Surgery\rRe: your urgent request\rPages 3, including cover\rPlease call us today \n", "Re: your urgent request"},
-		{"Our terms of business\rSubject to change without notice \n", "Our terms of business"},
-	}
-	for i, c := range cases {
-		check(t, x.AddTexts(map[TextKey]Text{TextKey(i + 1): Text(c[0])}))
-	}
-	check(t, x.Remove(map[TextKey]bool{2: true}))
-	if got := Text(cases[1][0]).Preview(); got != cases[1][1] {
-		t.Errorf("the preview is %q", got)
-	}
-	cases[1][1] = ""
-	for i, c := range cases {
-		if got := x.Preview(TextKey(i + 1)); got != c[1] {
-			t.Errorf("%q has the preview %q, want %q", c[0], got, c[1])
-		}
-	}
-}
-
 func TestIndexOfOlderReleaseIsDropped(t *testing.T) {
-	x := openTexts(t, t.TempDir())
-	check(t, x.Add(map[TextKey][]string{1: {"word"}}))
-	check(t, os.Rename(textFiles(t, x)[0], filepath.Join(x.dir, fmt.Sprintf("%016x.idx", 1))))
-	if x = openTexts(t, x.dir); x.Has(1) || !slices.Equal(textFiles(t, x), nil) {
-		t.Errorf("the index has the files %v", textFiles(t, x))
+	for _, suffix := range []string{".idx", ".v2.idx"} {
+		x := openTexts(t, t.TempDir())
+		check(t, x.Add(map[TextKey][]string{1: {"word"}}))
+		check(t, os.Rename(textFiles(t, x)[0], filepath.Join(x.dir, fmt.Sprintf("%016x%s", 1, suffix))))
+		x = openTexts(t, x.dir)
+		if x.Has(1) || !slices.Equal(textFiles(t, x), nil) {
+			t.Errorf("the index has the files %v", textFiles(t, x))
+		}
 	}
 }

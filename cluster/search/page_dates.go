@@ -164,6 +164,15 @@ type WrittenDate struct {
 	NoCentury   bool        // the year has two digits
 }
 
+// ISODays returns the days that d may mean as YYYY-MM-DD, in order.
+func (d WrittenDate) ISODays() (days []string) {
+	for _, day := range d.Days {
+		days = append(days, day.Format(time.DateOnly))
+	}
+	slices.Sort(days)
+	return days
+}
+
 // Dates returns the dates in words. A year without a century is the latest that is not after thisYear.
 func Dates(words []string, thisYear int) (all []WrittenDate) {
 	eachDate(words, func(d date, first, last int) {

@@ -12,6 +12,18 @@ import (
 const birthCaptions = `(?i:\b(?:born|(?:date of )?birth|d\.?[o0]\.?b|geb|geboren|geburtsdatum|née? le|naissance|nacid[oa]|nacimiento)\b|生年月日|\*)`
 
 var (
+	// nameCues match the lines that say whom or what a page is about, the most telling first.
+	nameCues = []*regexp.Regexp{
+		regexp.MustCompile(`(?i)^\W*(patient(in|e)?( name)?|paciente|client|mandant(in)?|insured|versicherter?|患者(氏?名)?) ?[:：]`),
+		regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`),
+		// The label of a form's field often has no colon. A heading may look the same, so this cue is last.
+		regexp.MustCompile(`^\W*(?i:patient(in|e)?( name)?|paciente|client|mandant(in)?|case|name) \p{Lu}\S+ \pL`),
+	}
+	// topicLabel matches the start of a letter's subject line.
+	topicLabel = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名) ?[:：]`)
+	// fieldLabel matches the label in a line that one of nameCues matches.
+	fieldLabel = regexp.MustCompile(`(?i)^[^\pL]*\pL+( name\b)? ?[:： ]`)
+
 	// nameStart matches two capitalized words, which tell "Re: Olga Winter" from "Re: Your request".
 	nameStart    = regexp.MustCompile(`^\p{Lu}\S* \p{Lu}`)
 	birthCaption = regexp.MustCompile(birthCaptions)
@@ -43,6 +55,11 @@ func NameWords(text string) []string {
 	return strings.Fields(spaced.String())
 }
 
+// NameSpellings returns the NameWords of text, and those of systems that lack its letters: muller and mueller for Müller.
+func NameSpellings(text string) [][]string {
+	return slices.CompactFunc([][]string{NameWords(text), NameWords(transcribe(text))}, slices.Equal)
+}
+
 // NamedPage is a page that says whom it concerns.
 type NamedPage struct {
 	Name string // as printed
@@ -57,8 +74,8 @@ type NamedPage struct {
 // ok is false if it has none.
 func (t Text) Named() (_ NamedPage, ok bool) {
 	var found []NamedPage
-	lines := strings.Split(string(t), string(lineEnd))
-	for _, cue := range previewCues {
+	lines := strings.Split(strings.ReplaceAll(string(t), string(fieldEnd), " "), string(lineEnd))
+	for _, cue := range nameCues {
 		at := slices.IndexFunc(lines, cue.MatchString)
 		switch {
 		case at < 0:
@@ -87,13 +104,10 @@ func isLowerCase(text string) bool {
 	return text == strings.ToLower(text) && text != strings.ToUpper(text)
 }
 
-// BirthDates returns the dates in the text of one page that follow a caption such as "born". See Dates for thisYear.
-func (t Text) BirthDates(thisYear int) []WrittenDate {
+// FollowsBirthCaption reports whether a caption such as "born" announces a date that Dates has found in words.
+func (d WrittenDate) FollowsBirthCaption(words []string) bool {
 	const captionWords = 2
-	words := t.Words()
-	return slices.DeleteFunc(Dates(words, thisYear), func(d WrittenDate) bool {
-		return !birthCaption.MatchString(strings.Join(words[max(d.First-captionWords, 0):d.First+1], " "))
-	})
+	return birthCaption.MatchString(strings.Join(words[max(d.First-captionWords, 0):d.First+1], " "))
 }
 
 // isAboutPerson reports whether the subject that starts lines looks like a name, and has a title or a date beside it.
@@ -109,7 +123,7 @@ func isAboutPerson(lines []string) bool {
 func leadingName(text string) string {
 	words := strings.Fields(text)
 	end := slices.IndexFunc(words, func(word string) bool {
-		return strings.ContainsAny(word, "0123456789:") || slices.Contains(otherFields, strings.Join(NameWords(word), ""))
+		return strings.ContainsAny(word, "0123456789:") || isOtherField(word)
 	})
 	if end >= 0 {
 		words = words[:end]
@@ -117,32 +131,37 @@ func leadingName(text string) string {
 	return strings.TrimRight(strings.Join(words, " "), " ,;(|-*")
 }
 
+func isOtherField(word string) bool {
+	return slices.Contains(otherFields, strings.Join(NameWords(word), ""))
+}
+
 // Differs reports whether neither page has the first two words of the other's name anywhere, even misread or reordered.
 func (p NamedPage) Differs(other NamedPage) bool { return !p.mentions(other) && !other.mentions(p) }
 
 func (p NamedPage) mentions(other NamedPage) bool {
 	return !slices.ContainsFunc(other.name[:min(len(other.name), 2)], func(word string) bool {
-		return !hasNear(p.words, word) && !slices.ContainsFunc(p.name, func(own string) bool { return isInitial(word, own) })
+		return !slices.ContainsFunc(p.words, NearMatcher(word)) && !slices.ContainsFunc(p.name, func(own string) bool { return isInitial(word, own) })
 	})
-}
-
-// Fits reports whether the name on p may be that of a person, although it is misread, or has an initial or no given name.
-func (p NamedPage) Fits(surname, given string) bool {
-	surnames, givens := NameWords(surname), NameWords(given)
-	has := func(word string) bool { return hasNear(p.name, word) }
-	hasInitial := len(givens) > 0 && slices.ContainsFunc(p.name, func(word string) bool { return isInitial(word, givens[0]) })
-	onlySurname := !slices.ContainsFunc(p.name, func(word string) bool { return !hasNear(surnames, word) })
-	return slices.ContainsFunc(surnames, has) && (len(givens) == 0 || slices.ContainsFunc(givens, has) || hasInitial || onlySurname)
 }
 
 func isInitial(letter, word string) bool { return len(letter) == 1 && strings.HasPrefix(word, letter) }
 
-// hasNear reports whether one of the words is a near match of word.
-func hasNear(words []string, word string) bool {
-	term := termOf(word)
+// NearMatcher returns a function that reports whether a result of NameWords is a name, perhaps misread.
+func NearMatcher(name string) func(printed string) bool {
+	term := strings.Join(NameWords(name), "")
 	near := newAutomaton(term, 0, budgetOf(term))
-	return slices.ContainsFunc(words, func(printed string) bool {
-		cost, _ := near.match([]byte(termOf(printed)), nil)
+	return func(printed string) bool {
+		cost, _ := near.match([]byte(printed), nil)
 		return cost < noMatch
-	})
+	}
+}
+
+// valueAfter returns the words after the label that starts lines. They may be on the next line.
+func valueAfter(label *regexp.Regexp, lines []string) string {
+	const maxWords = 12
+	words := strings.Fields(label.ReplaceAllString(lines[0], ""))
+	if len(words) == 0 && len(lines) > 1 {
+		words = strings.Fields(lines[1])
+	}
+	return strings.Join(words[:min(len(words), maxWords)], " ")
 }

@@ -3,7 +3,6 @@ package search
 import (
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestPagesNameDifferentPeople(t *testing.T) {
@@ -35,28 +34,13 @@ func TestPagesNameDifferentPeople(t *testing.T) {
 	}
 }
 
-func TestNameFitsPerson(t *testing.T) {
-	for text, want := range map[string]bool{
-		"Patient: WARD-MÜLLER, Amir":                      true,
-		"Patient: Mr Arnir Miiller DOB: 15.10.1998":       true,
-		"Patient: Ward, A. Page 2":                        true,
-		"Patient: Mr Ward Müller":                         true,
-		"Patient: Dorothy Ward\rSon: Amir Ward-Müller":    false,
-		"Patient: Amir Khan":                              false,
-		"Lena Ward, born 3.4.2015, is Amir Ward's sister": false,
-	} {
-		named, ok := Text(text).Named()
-		if got := named.Fits("Ward-Müller", "Amir Paul"); !ok || got != want {
-			t.Errorf("%q has the name %q, which fits: %t", text, named.Name, got)
-		}
-	}
-}
-
-func TestBirthDates(t *testing.T) {
+func TestBirthCaptions(t *testing.T) {
 	const page = "Seen on 4.1.2027. Birth date 7 September 1951\rFischer, *13. Dezember 1975, geb. am 1.2.03; the stubborn cough of 5.6.2020"
 	var got []string
-	for _, d := range Text(page).BirthDates(2027) {
-		got = append(got, d.Days[0].Format(time.DateOnly))
+	for _, d := range Dates(strings.Fields(page), 2027) {
+		if d.FollowsBirthCaption(strings.Fields(page)) {
+			got = append(got, d.ISODays()...)
+		}
 	}
 	if want := "1951-09-07 1975-12-13 2003-02-01"; strings.Join(got, " ") != want {
 		t.Errorf("got %q, want %s", got, want)

@@ -15,10 +15,23 @@ import (
 // parsing the position of every word.
 
 // Text holds the searchable words of a fax. A space ends each word, and a newline each page.
-// Since release 0.5, lineEnd replaces the space between two lines. Older releases take it for one.
+// lineEnd replaces the space between two lines since release 0.5, and fieldEnd a wide one since 0.10.
+// Older releases take both for a space.
 type Text string
 
-const lineEnd = '\r'
+const lineEnd, fieldEnd = '\r', '\t'
+
+// fieldGap is the blank space that ends a field of a form or table: 4 mm, in the unit of fax.Box.
+const fieldGap = 200
+
+// EndsField reports whether p.Words[i] is the last word of its line, or is followed by a wide space.
+func EndsField(p *fax.PageReading, i int) bool {
+	if i+1 >= len(p.Words) || p.Words[i+1].Line != p.Words[i].Line {
+		return true
+	}
+	word, next := p.Words[i].Box.Rotated(p.Turn()), p.Words[i+1].Box.Rotated(p.Turn())
+	return next.X-word.X-word.W > fieldGap
+}
 
 // TextOf returns the words that WordsOf finds on the pages of r.
 func TextOf(r *fax.Reading) Text {
@@ -27,10 +40,13 @@ func TextOf(r *fax.Reading) Text {
 		p := &r.Pages[i]
 		for n, word := range WordsOf(p) {
 			text.WriteString(strings.ReplaceAll(word, "\n", " "))
-			if n+1 < len(p.Words) && p.Words[n+1].Line != p.Words[n].Line {
-				text.WriteByte(lineEnd)
-			} else {
+			switch {
+			case n+1 >= len(p.Words) || !EndsField(p, n):
 				text.WriteByte(' ')
+			case p.Words[n+1].Line != p.Words[n].Line:
+				text.WriteByte(lineEnd)
+			default:
+				text.WriteByte(fieldEnd)
 			}
 		}
 		text.WriteByte('\n')

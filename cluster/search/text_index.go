@@ -20,8 +20,8 @@ import (
 const maxMerged = 16 << 20
 
 // textSuffix ends the names of text files, which are numbered in the order of their creation. It
-// changes whenever the terms do: a release deletes the files of others, and indexes their texts again.
-const textSuffix = ".v2.idx"
+// changes whenever the terms or captions do: a release deletes the files of others, and indexes their texts again.
+const textSuffix = ".v3.idx"
 
 // TextKey identifies the text of a fax. It is 0 for a fax without text.
 type TextKey uint64
@@ -146,9 +146,8 @@ func (x *TextIndex) AddTexts(texts map[TextKey]Text) error {
 	}
 	postings := map[string]*[]uint32{}
 	for i, key := range keys {
-		postings[previewPrefix(key)+texts[key].Preview()] = &[]uint32{uint32(i)}
-		if c := texts[key].Caption(); c.Heading != "" {
-			postings[captionPrefix(key)+c.Heading+"\n"+c.Person] = &[]uint32{uint32(i)}
+		if c := texts[key].Caption(); c.Person != "" {
+			postings[captionPrefix(key)+c.Person+"\n"+c.Heading] = &[]uint32{uint32(i)}
 		}
 		eachTerm(texts[key].Words(), func(term []byte, _ []int) {
 			if list := postings[string(term)]; list == nil {

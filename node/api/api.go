@@ -386,6 +386,7 @@ var httpStatus = map[fax.Kind]int{
 	fax.Incomplete:    422,
 	fax.Unredacted:    422,
 	fax.Outdated:      409,
+	fax.Unconfirmed:   422,
 }
 
 func (c *call) problem(err error) {

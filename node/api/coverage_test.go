@@ -95,9 +95,9 @@ var onlyInBrowser = map[string]string{
 	"it fills or labels a control, and the action itself reports a refusal": `AssigneeName Assignees BatchComments CanCorrectCover
 		ColleaguesNamed EmptiedByLeave FindOwnNumbers Forecast InternalRecipient LeaveOf MayWithdraw OfferedIn PassesFrom
 		ResolveNumber SendsFor TaskFilters`,
-	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder PreviewLine PreviewSnippet`,
+	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder Caption`,
 	"it concerns the pages that a browser shows":       `Downloaded Listed OpenText SealText Peek PrintedInBrowser Viewed`,
-	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax PreviewFax Unsend`,
+	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events Evidence LookUpFax PreviewFax Unsend`,
 	"tokens may not create credentials":                `PrinterSecret`,
 	"it is a diagnosis for an administrator":           `Trunks`,
 }

@@ -45,9 +45,7 @@ var filingOperations = []operation{
 		Says:   "List the people in the records system of the named destination whom the pages of a received fax name.",
 		Answer: fax.FoundPeople{},
 		handle: jsonResult(func(c *call) (fax.FoundPeople, error) {
-			found, err := c.visit.Candidates(c.Context(), c.PathValue("id"), c.PathValue("name"), 0)
-			found.People = append([]fax.FoundPerson{}, found.People...)
-			return found, err
+			return c.visit.Candidates(c.Context(), c.PathValue("id"), c.PathValue("name"))
 		}),
 	},
 	{

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/printed"
 )
 
 func TestFiling(t *testing.T) {
@@ -104,4 +106,54 @@ func TestLookup(t *testing.T) {
 	}
 	c.administer("DELETE /lookups/archive", "", 204)
 	c.call(c.clerk, "GET /faxes/fax1/people/archive", "", 404)
+}
+
+func TestFilingComparesThePages(t *testing.T) {
+	c := newCluster(t)
+	var refusesDates atomic.Bool
+	records := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if refusesDates.Load() && r.FormValue("b") != "" {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+		fmt.Fprint(w, `[{"number":7,"name":"Quinn","given":"Grace","born":"1974-02-23"},
+			{"number":8,"name":"Winter","given":"Olga","born":"1942-03-26"}]`)
+	}))
+	defer records.Close()
+	c.administer("PUT /destinations/archive", `{"kind":"hl7","address":"127.0.0.1:2575","everybody":true,
+		"fields":[{"name":"Patient","hl7":"PID-3"}]}`, 200)
+	c.administer("PUT /lookups/archive", `{"url":"`+records.URL+`?n={number}&b={born}","fill":["Patient=number"]}`, 204)
+	const grace, olga, stranger = "Grace Quinn 23.02.1974", "Olga Winter 26.03.1942", "Aylin Novak 28.04.1944"
+	for i, step := range []struct {
+		text, options string
+		refusesDates  bool
+		want          string
+	}{
+		{options: `"strict":true,`, want: "evidence:unchecked"},
+		{text: grace + "\f" + olga, want: "page 2 is about another person"},
+		{text: grace + "\f" + olga, options: `"confirm":true,`, want: "urn:faxmesh:unconfirmed"},
+		{text: grace + "\f" + olga, options: `"allow_unconfirmed":true,`, want: "evidence:unconfirmed"},
+		{text: grace + "\f" + stranger, want: "evidence:unconfirmed"},
+		{text: grace + "\f" + stranger, options: `"strict":true,`, want: "page 2 may be about somebody else"},
+		{text: "Findings\f", options: `"strict":true,`, want: "lacks the person's name"},
+		{text: grace + "\f", options: `"strict":true,`, want: "evidence:confirmed"},
+		{want: "evidence:unchecked"}, // the text is pending from now on
+		{text: olga + "\f", refusesDates: true, want: "evidence:unchecked"},
+		{text: olga + "\f", refusesDates: true, options: `"strict":true,`, want: "not been checked yet"},
+	} {
+		id := fmt.Sprint("fax", i)
+		refusesDates.Store(step.refusesDates)
+		c.PutReceived(fax.ReceivedFax{ID: id, At: fax.At(time.Now()), Assigned: []string{"clerk"}, Fax: fax.Document{Pages: 2}}, []byte("1"))
+		if step.text != "" {
+			c.PutReading(id, printed.Reading(step.text))
+		}
+		body := `{` + step.options + `"papers":[{"destination":"archive","fields":{"Patient":"7"}}]}`
+		_, got := request(t, c.clerk, "POST", "/faxes/"+id+"/filings", body)
+		if text := fmt.Sprint(got); !strings.Contains(text, step.want) || strings.Contains(text, "Winter") {
+			t.Errorf("%+v: %v", step, got)
+		}
+	}
+	refusesDates.Store(false)
+	c.shows("/faxes/fax1/filings", `{"items":[]}`)
+	c.shows("/faxes/fax3/filings", `{"items":[{"evidence":"unconfirmed"}]}`)
+	c.shows("/faxes/fax1/people/archive", `{"items":[{"number":"7","confirmed_on":[1]},{"number":"8","confirmed_on":[2]}],"cuts":[2]}`)
 }

@@ -3,6 +3,8 @@ package desk
 import (
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"reflect"
 	"slices"
 	"strconv"
@@ -347,6 +349,43 @@ func TestNewDepartmentInheritsNoDestination(t *testing.T) {
 		w.succeed(w.visits["admin"].PutDepartment(t.Context(), "ward", true, fax.DepartmentEdit{Members: []string{"clerk"}}))
 		w.tell("open private, clerk file billing !not-found, clerk file records")
 	})
+}
+
+// The fax has not been read yet, so a strict request needs the override.
+func TestOverrideIsOnRecordBesideAnOlderNode(t *testing.T) {
+	register := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `[{"number":"1234567","name":"Quinn"}]`)
+	}))
+	defer register.Close()
+	for peer, wantName := range map[int]string{ledger.Newest: "Quinn", ledger.Floor: ""} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newFilingTeamAfter(t, "old-peer")
+			w.setPeer(peer)
+			l := fax.FilingLookup{Destination: "records", URL: register.URL + "?n={number}", Fill: []string{"Patient=number"}}
+			w.succeed(w.visits["admin"].PutFilingLookup(t.Context(), fax.FilingLookupChange{FilingLookup: l}))
+			w.must(ledger.OfferReading{Node: "south", OCR: true})
+			w.must(ledger.ReadExisting{})
+			clerk, r := w.visits["clerk"], fax.FilingRequest{Fax: "private", Papers: []fax.Paper{paperFor("1234567")}, Strict: true}
+			if _, err := clerk.File(t.Context(), r); fax.KindOf(err) != fax.Unconfirmed {
+				t.Fatalf("beside level %d, filing returns %v", peer, err)
+			}
+			r.AllowUnconfirmed = true
+			filings, err := clerk.File(t.Context(), r)
+			w.succeed(err)
+			synctest.Wait()
+			overrides := 0
+			for a, err := range w.ledger.WholeActivity() {
+				w.succeed(err)
+				if a.What == string(fax.ActionOverrideDoubt) && a.Object == "private" {
+					overrides++
+				}
+			}
+			name := clerk.Caption(t.Context(), "private").Person
+			if overrides != 1 || filings[0].Evidence != fax.EvidenceUnchecked || name != wantName {
+				t.Errorf("beside level %d, the filing %+v for %q has %d overrides", peer, filings[0], name, overrides)
+			}
+		})
+	}
 }
 
 func TestOlderClientKeepsNewerSettings(t *testing.T) {

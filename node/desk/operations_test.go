@@ -279,7 +279,7 @@ func (o *fixture) operations() []operation {
 			return on(errorOf(d.VisitOf(s).File(ctx, fax.FilingRequest{Fax: own})))
 		}}},
 		{"candidates and searches in a records system", map[string]request{
-			"candidates": func(s fax.Session) error { return errorOf(d.VisitOf(s).Candidates(ctx, own, "none", 0)) },
+			"candidates": func(s fax.Session) error { return errorOf(d.VisitOf(s).Candidates(ctx, own, "none")) },
 			"people":     func(s fax.Session) error { return errorOf(d.VisitOf(s).SearchPeople(ctx, own, "none", "Quinn")) },
 		}},
 		{"`filings`, `destinations`, and suggested values", map[string]request{

@@ -91,6 +91,7 @@ var actionLabels = map[string]string{
 	"search":              msg("Seen in search results#history"),
 	"hand-out":            msg("Output#history"),
 	"report-disclosures":  msg("Disclosures reported#history"),
+	"override-doubt":      msg("Confirmed whose paper it is, despite a doubt#history"),
 	"file":                msg("Filed#history"),
 	"filing-delivered":    msg("Delivered#history"),
 	"filing-failed":       msg("Not filed#history"),

@@ -24,7 +24,7 @@ var (
 // FileName returns the name of a download without an extension: the subject, or else the sender or
 // recipient and the ID.
 func (p *faxView) FileName() string {
-	title := documentExtension.ReplaceAllString(cmp.Or(p.Title, p.preview), "")
+	title := documentExtension.ReplaceAllString(cmp.Or(p.Title, strings.TrimSpace(p.person+" "+p.heading)), "")
 	switch name := strings.Trim(fileName(strings.ReplaceAll(title, "/", "-")), ".- "); {
 	case name == "":
 		return fileName("fax " + p.Name + " " + p.ID[:min(len(p.ID), 8)])
@@ -98,6 +98,6 @@ func (r *request) useFax(id string, use func(*tiff.File) error) error {
 
 // newPDF starts the PDF file of f, with its warning and its recognized text.
 func (r *request) newPDF(w io.Writer, f *faxView) *pdf.Writer {
-	title := cmp.Or(f.Title, f.preview, f.Name)
+	title := cmp.Or(f.Title, f.person, f.Name)
 	return faxfile.NewPDF(w, pdf.Info{Title: title, Subject: "Fax " + f.ID, Notice: f.Warning}, r.reading(f.ID))
 }

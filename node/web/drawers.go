@@ -100,7 +100,7 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
 		size = min(max(n, 1), maxPageSize)
 	}
-	q.Limit, q.Preview, q.Details, q.AddNear, q.NearAfter = size+1, true, true, true, place.filter.until
+	q.Limit, q.Captions, q.Details, q.AddNear, q.NearAfter = size+1, true, true, true, place.filter.until
 	rows := r.rows
 	if kind.path == "awaiting" {
 		rows = r.unansweredRows

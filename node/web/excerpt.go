@@ -13,11 +13,41 @@ import (
 // Margins around the words of an excerpt, in the unit of fax.Box. A value's label usually stands to its left.
 const excerptLeft, excerptRight, excerptAbove = 2200, 300, 50
 
+// The evidence for a person includes the neighbouring lines, because only the user sees that one says "Mother". A
+// wider or higher area would be too small to read.
+const (
+	evidenceAbove, evidenceRight        = 260, 900
+	maxEvidenceWidth, maxEvidenceHeight = 2600, 520 // of the words in one image
+)
+
+// pageHead is the area that is shown of a page on which nothing was found.
+var pageHead = fax.Box{W: fax.BoxScale, H: fax.BoxScale / 3}
+
 // excerptURL returns the URL of an image of the words in box, on a page that is turned by degrees.
 func excerptURL(id string, page int, box fax.Box, degrees int) string {
-	b := box.Rotated(degrees)
-	return fmt.Sprintf("/fax/%s/%d.png?turn=%d&area=%d,%d,%d,%d", id, page, degrees,
-		max(b.X-excerptLeft, 0), max(b.Y-excerptAbove, 0), b.X+b.W+excerptRight, b.Y+b.H+excerptAbove)
+	return areaURL(id, page, withMargins(box.Rotated(degrees), excerptRight, excerptAbove), degrees)
+}
+
+// evidenceURLs returns the URLs of images of upright places on a page. Places that are close share one.
+func evidenceURLs(id string, page int, places []fax.Box, degrees int) (urls []string) {
+	if len(places) == 0 {
+		return []string{areaURL(id, page, pageHead, degrees)}
+	}
+	if all := places[0].Union(places[len(places)-1]); all.W <= maxEvidenceWidth && all.H <= maxEvidenceHeight {
+		places = []fax.Box{all}
+	}
+	for _, b := range places {
+		urls = append(urls, areaURL(id, page, withMargins(b, evidenceRight, evidenceAbove), degrees))
+	}
+	return urls
+}
+
+func withMargins(b fax.Box, right, above int) fax.Box {
+	return fax.Box{X: b.X - excerptLeft, Y: b.Y - above, W: excerptLeft + b.W + right, H: b.H + 2*above}
+}
+
+func areaURL(id string, page int, b fax.Box, degrees int) string {
+	return fmt.Sprintf("/fax/%s/%d.png?turn=%d&area=%d,%d,%d,%d", id, page, degrees, max(b.X, 0), max(b.Y, 0), b.X+b.W, b.Y+b.H)
 }
 
 // writeExcerpt writes a PNG of an area of a page, given as "left,top,right,bottom" in the unit of fax.Box.

@@ -12,41 +12,45 @@ import (
 
 // faxView is a fax prepared for display.
 type faxView struct {
-	ID, Name, Line string // Line is the subtitle: a list of facts, not a sentence
-	Title          string
-	Received       bool
-	Pages          []sheet
-	State          badge
-	Warning        string // about an incomplete or damaged fax, also if it is forwarded
-	Sent, Total    int    // pages, while it is being sent
-	Facts          []fact
-	Cautions       []string // see addNotes
-	Call           string   // URL of the call log, for administrators
-	May            allowedActions
-	RetentionHold  *fax.RetentionHold // nil if there is none, or the user may not see it
-	Sender         senderLinks        // of a received fax
-	Reschedule     *timeForm          // nil if the send time cannot be changed
-	Number         string             // of the recipient, or of the sender of a received fax
-	dialled        string             // the international form of a recipient's Number, if that differs
-	Address        string             // URL to return to after a form; "" for the referring page
-	Part           *partNote          // if the fax is a part of another
-	Order          *orderView         // if the view summarizes an order
-	OrderID        string             // of the order to which the fax belongs
-	FoundAt        string             // the fragment that opens the viewer at a search hit
-	notice         string             // Warning in English
-	partOf         string
-	preview        string          // see row
-	caption        string          // shown instead of preview, which still names a download
-	received       fax.ReceivedFax // zero for an outgoing fax
-	hadCall        bool
-	callFacts      []fact     // the line and modem settings, for administrators
-	owner          string     // the account that sent an outgoing fax
-	at             fax.Millis // the time by which lists are sorted
-	original       string     // see fax.Job
+	ID, Name, Line  string // Line is the subtitle: a list of facts, not a sentence
+	Title           string
+	Received        bool
+	Pages           []sheet
+	State           badge
+	Warning         string // about an incomplete or damaged fax, also if it is forwarded
+	Sent, Total     int    // pages, while it is being sent
+	Facts           []fact
+	Cautions        []string // see addNotes
+	Call            string   // URL of the call log, for administrators
+	May             allowedActions
+	RetentionHold   *fax.RetentionHold // nil if there is none, or the user may not see it
+	Sender          senderLinks        // of a received fax
+	Reschedule      *timeForm          // nil if the send time cannot be changed
+	Number          string             // of the recipient, or of the sender of a received fax
+	dialled         string             // the international form of a recipient's Number, if that differs
+	Address         string             // URL to return to after a form; "" for the referring page
+	Part            *partNote          // if the fax is a part of another
+	Order           *orderView         // if the view summarizes an order
+	OrderID         string             // of the order to which the fax belongs
+	FoundAt         string             // the fragment that opens the viewer at a search hit
+	notice          string             // Warning in English
+	partOf          string
+	person, heading string          // see row
+	received        fax.ReceivedFax // zero for an outgoing fax
+	hadCall         bool
+	callFacts       []fact     // the line and modem settings, for administrators
+	owner           string     // the account that sent an outgoing fax
+	at              fax.Millis // the time by which lists are sorted
+	original        string     // see fax.Job
 }
 
 // Subject returns the heading of the fax, which is the first line of its row.
-func (p *faxView) Subject() string { return cmp.Or(p.Title, p.caption, p.preview, p.Name) }
+func (p *faxView) Subject() string {
+	if p.heading != "" {
+		return p.person + " · " + p.heading
+	}
+	return cmp.Or(p.Title, p.person, p.Name)
+}
 
 // Urgent reports whether the fax comes first in the inbox.
 func (p *faxView) Urgent() bool { return fax.IsUrgent(p.received.Labels) }
@@ -89,11 +93,8 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 		p.Name, p.Line = name, appendNumber(p.Line, r.InlinePhone(p.Number))
 	}
 	if p.Received && p.Title == "" {
-		snippet := r.visit.PreviewSnippet(r.Context(), p.ID)
-		p.preview = snippet.Before
-		if snippet.Heading != "" {
-			p.caption = snippet.Person + " · " + snippet.Heading
-		}
+		caption := r.visit.Caption(r.Context(), p.ID)
+		p.person, p.heading = caption.Person, caption.Heading
 	}
 	p.Facts = append(facts(r.T("Sent by"), r.personName(p.owner)), p.Facts...)
 	if p.hadCall && r.session().Rights.Has(fax.MayAdminister) {

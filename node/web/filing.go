@@ -73,9 +73,10 @@ func (r *request) filing() error {
 	if r.Method == http.MethodPost {
 		p.Work.Seen = r.PostFormValue(seenField)
 	}
-	if r.Method == http.MethodPost && !r.PostForm.Has("arrange") && !r.PostForm.Has("search") {
+	if r.Method == http.MethodPost && !slices.ContainsFunc([]string{"arrange", "cuts", "search"}, r.PostForm.Has) {
 		refusal = r.submitFiling(p)
-		if refusal == nil || fromScript(r.Request) && fax.KindOf(refusal) != fax.Invalid {
+		isOnScreen := fax.KindOf(refusal) == fax.Invalid || fax.KindOf(refusal) == fax.Unconfirmed
+		if refusal == nil || fromScript(r.Request) && !isOnScreen {
 			return refusal
 		}
 	}
@@ -94,6 +95,9 @@ func (r *request) filing() error {
 
 func (r *request) placeErrors(p *filingPage, err error) {
 	p.Wrong = r.errorText(r.Request, r.Locale, err)
+	if fax.KindOf(err) == fax.Unconfirmed {
+		p.Wrong = r.T("Nothing was filed. Look at the page, and tick the box if the person is right.")
+	}
 	refused, _ := errors.AsType[fax.FieldErrors](err)
 	for _, e := range refused {
 		if c := p.Parts[e.Paper].People; c != nil && c.Field == e.Field {
@@ -136,8 +140,10 @@ func (r *request) fileParts(p *filingPage) error {
 		Version: r.seenVersions()[p.ID],
 		Confirm: r.PostForm.Has("duplicate"),
 		List:    p.List,
+		Strict:  true,
 	}
 	for _, part := range p.Parts {
+		part.AllowUnconfirmed = r.overridesDoubt(p, part)
 		request.Papers = append(request.Papers, part.Paper)
 	}
 	for _, s := range p.Sheets {

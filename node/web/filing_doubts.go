@@ -3,8 +3,6 @@ package web
 import (
 	"cmp"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/search"
@@ -12,63 +10,31 @@ import (
 
 const maxDoubts = 5 // in one question
 
-// missedCuts describes the pages that seem to belong to somebody else than their part.
+// missedCuts describes the pages that differ from the typed values of their part, or that name different people if the
+// destination has no lookup. With one, the desk compares the pages with the chosen person.
 func (r *request) missedCuts(p *filingPage) (doubts []string) {
 	reading := r.reading(p.ID)
-	values, people := map[string][]fax.FieldSuggestion{}, map[string]fax.FoundPeople{} // by destination
+	values := map[string][]fax.FieldSuggestion{} // by destination
 	for _, part := range p.Parts {
 		to := part.Destination
 		if to == "" || part.People != nil && part.Shown == nil { // the desk refuses a part without a person
 			continue
 		}
-		if _, ok := values[to]; !ok { // filing needs neither result
-			values[to], _, _ = r.visit.SuggestFields(r.Context(), p.ID, to)
-			if part.People != nil {
-				people[to], _ = r.visit.Candidates(r.Context(), p.ID, to, 0)
-			}
+		if _, ok := values[to]; !ok {
+			values[to], _, _ = r.visit.SuggestFields(r.Context(), p.ID, to) // filing does not need them
 		}
-		if part.Shown == nil {
-			doubts = append(doubts, cmp.Or(r.otherName(part, reading), r.otherInput(part, values[to])))
-			continue
+		doubt := r.otherInput(part, values[to])
+		if part.People == nil {
+			doubt = cmp.Or(r.otherName(part, reading), doubt)
 		}
-		for _, page := range part.Pages {
-			doubts = append(doubts, r.otherPerson(part, page, textOf(reading, page), candidatesOn(people[to].People, page)))
+		if doubt != "" {
+			doubts = append(doubts, doubt)
 		}
-		doubts = append(doubts, r.otherInput(part, values[to]))
 	}
-	doubts = slices.DeleteFunc(doubts, func(doubt string) bool { return doubt == "" })
 	if len(doubts) > maxDoubts {
 		doubts = append(doubts[:maxDoubts], r.T("There are more such pages."))
 	}
 	return doubts
-}
-
-// otherPerson says why a page of the part may concern somebody else than the chosen person, or returns "". A name after
-// a label decides, because the page may also name relatives.
-func (r *request) otherPerson(part *filingPart, page int, text search.Text, candidates []fax.FoundPerson) string {
-	names := func(other string) string {
-		return r.T("Page %d names %s, but would be filed for %s.", page, other, part.People.Chosen.Title)
-	}
-	label, _ := text.Named()
-	fits := func(p fax.FoundPerson) bool { return !label.Labelled || label.Fits(p.Name, p.Given) }
-	isChosen := func(p fax.FoundPerson) bool { return p.Number == part.Shown.Number }
-	i := slices.IndexFunc(candidates, fits)
-	switch {
-	case i >= 0 && !slices.ContainsFunc(candidates, isChosen):
-		return names(r.foundRow(candidates[i]).Title)
-	case !fits(*part.Shown):
-		return names(label.Name)
-	case label.Labelled || part.Shown.Born == "":
-		return ""
-	}
-	isTheirs := func(day time.Time) bool { return strings.HasPrefix(day.Format(time.DateOnly), part.Shown.Born) }
-	for _, born := range text.BirthDates(r.Now.Year()) {
-		if !slices.ContainsFunc(born.Days, isTheirs) {
-			printed := strings.Trim(strings.Join(text.Words()[born.First:born.Last+1], " "), "*(),.;")
-			return r.T("Page %d has the date of birth %s. Check that the page is about %s.", page, printed, part.People.Chosen.Title)
-		}
-	}
-	return ""
 }
 
 // otherName describes two pages of the part that name different people.

@@ -16,6 +16,7 @@ import (
 //
 //	only  the pages on the screen; all by default
 //	page  a page that starts a part
+//	cuts  several such pages, separated by spaces
 //	omit  a page that is left out
 //	to-N  the destination of the parts from page N on; empty for the inbox
 type filingPage struct {
@@ -28,14 +29,19 @@ type filingPage struct {
 	List         fax.List
 	Back         string // URL of the fax in its list
 	Pending      string // says why more suggestions or candidates may follow
+	Proposed     []int  // the pages before which a cut is proposed
 	Wrong        string
 	place        listPlace
+	comparisons  map[string]comparison // by destination
 }
 
 type filingSheet struct {
 	sheet
 	Cut, Omitted bool
 	Filed        bool     // earlier
+	Confirmed    bool     // it confirms a registered person
+	Foreign      bool     // it confirms nobody, and seems to be about somebody else than the pages before it
+	Proposed     bool     // a cut before it is
 	Part         string   // see filingPart.Key
 	Values       []string // the names on the page, and its values for fields with a pattern; they show where to cut
 }
@@ -46,7 +52,7 @@ type filingPart struct {
 	// therefore never applies to other pages than those for which it was entered.
 	Key    string
 	Name   string
-	Whose  string        // the names on its pages, or their first words
+	Whose  string        // the names on its pages
 	People *personChoice // nil unless the destination has a lookup
 	Inputs []*filingInput
 }
@@ -85,7 +91,14 @@ func (r *request) loadFilingPage() (*filingPage, error) {
 	if !f.Received {
 		return nil, fax.Errorf(fax.NotFound, "Page not found.")
 	}
-	p := &filingPage{faxView: f, Form: r.Form, List: listOf(r.listQuery(place)), Back: place.faxAddress(f.ID), place: place}
+	p := &filingPage{
+		faxView:     f,
+		Form:        r.Form,
+		List:        listOf(r.listQuery(place)),
+		Back:        place.faxAddress(f.ID),
+		place:       place,
+		comparisons: map[string]comparison{},
+	}
 	p.Work, err = r.viewWork(p.List, f.ID)
 	if err != nil {
 		return nil, err
@@ -139,6 +152,7 @@ func (p *filingPage) firstDestination() string {
 // divide sets Sheets and Parts from Form.
 func (p *filingPage) divide() {
 	to, starts := p.firstDestination(), true
+	cuts := append(strings.Fields(p.Form.Get("cuts")), p.Form["page"]...)
 	for _, s := range p.Pages {
 		number := strconv.Itoa(s.Number)
 		if p.Form.Has("only") && !slices.Contains(p.Form["only"], number) {
@@ -147,7 +161,7 @@ func (p *filingPage) divide() {
 		if p.Form.Has("to-" + number) {
 			to = p.Form.Get("to-" + number)
 		}
-		x := filingSheet{sheet: s, Cut: slices.Contains(p.Form["page"], number), Omitted: slices.Contains(p.Form["omit"], number)}
+		x := filingSheet{sheet: s, Cut: slices.Contains(cuts, number), Omitted: slices.Contains(p.Form["omit"], number)}
 		x.Filed = slices.Contains(p.Work.FiledPages, s.Number)
 		p.Sheets, starts = append(p.Sheets, x), starts || x.Cut
 		if x.Omitted {
@@ -199,13 +213,8 @@ func (r *request) describeParts(p *filingPage) {
 	}
 }
 
-// textOf returns the text of some pages.
-func textOf(reading *fax.Reading, pages ...int) search.Text {
-	var some fax.Reading
-	for _, page := range pages {
-		some.Pages = append(some.Pages, *reading.Page(page))
-	}
-	return search.TextOf(&some)
+func textOf(reading *fax.Reading, page int) search.Text {
+	return search.TextOf(&fax.Reading{Pages: []fax.PageReading{*reading.Page(page)}})
 }
 
 // nameParts says on each page, and for each part, whom it concerns.
@@ -227,7 +236,7 @@ func (p *filingPage) nameParts(reading *fax.Reading) {
 		if len(names) > maxNames {
 			names = append(names[:maxNames], "…")
 		}
-		part.Whose = cmp.Or(strings.Join(names, " · "), textOf(reading, part.Pages...).Preview())
+		part.Whose = strings.Join(names, " · ")
 	}
 }
 

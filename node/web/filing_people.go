@@ -8,15 +8,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// candidateWait is how long the screen waits for a slow records system. It then appears without candidates, and polls.
-const candidateWait = time.Second
-
 // personChoice is the list from which the user chooses whose paper a part is. Its inputs have the part's key and these
 // suffixes, which no field can have:
 //
-//	=person  the Token of the chosen row
-//	=named   the Token of the row that the screen has named
-//	=search  the text to search for
+//	=person    the Token of the chosen row
+//	=named     the Token of the row that the screen has named
+//	=search    the text to search for
+//	=override  the findingView.ID of a doubt that the user has ticked
 type personChoice struct {
 	Field    string // gets the number
 	Rows     []foundRow
@@ -33,6 +31,9 @@ type foundRow struct {
 	Birthday string
 	Title    string // the name and the date of birth
 	Where    string // the pages that name the person
+	// AlsoNamed is set in the first row of the candidates whom no page confirms.
+	AlsoNamed bool
+	Finding   findingView
 }
 
 func (r *request) foundRow(p fax.FoundPerson) foundRow {
@@ -78,52 +79,38 @@ func (r *request) hasUnnamedChoice(part *filingPart) bool {
 	return part.People != nil && part.People.Chosen.Token != r.field(part.Key+"=named")
 }
 
-// candidatesOn returns those of the people whom one of the pages names, with only these pages.
-func candidatesOn(people []fax.FoundPerson, pages ...int) (found []fax.FoundPerson) {
-	for _, p := range people {
-		p.Pages = slices.DeleteFunc(slices.Clone(p.Pages), func(page int) bool { return !slices.Contains(pages, page) })
-		if len(p.Pages) > 0 {
-			found = append(found, p)
-		}
-	}
-	return found
-}
-
 // listPeople adds the candidates of each part, or the result of its search.
 func (r *request) listPeople(p *filingPage, reading *fax.Reading) {
-	type result struct {
-		fax.FoundPeople
-		err error
-	}
-	results := map[string]result{} // by destination
 	for _, part := range p.Parts {
 		c := part.People
 		if c == nil {
 			continue
 		}
-		candidates, ok := results[part.Destination]
-		if !ok {
-			candidates.FoundPeople, candidates.err = r.visit.Candidates(r.Context(), p.ID, part.Destination, candidateWait)
-			results[part.Destination] = candidates
-		}
-		own := candidatesOn(candidates.People, part.Pages...)
+		compared := r.compare(p, part.Destination, candidateWait)
+		people := compared.Candidates(part.Pages)
 		switch {
-		case candidates.err != nil:
-			c.Wrong = r.errorText(r.Request, r.Locale, candidates.err)
-		case candidates.Pending:
+		case compared.err != nil:
+			c.Wrong = r.errorText(r.Request, r.Locale, compared.err)
+		case compared.Pending:
 			p.Pending = r.T("Looking for the people on the pages…")
-		case candidates.Incomplete:
+		case compared.Incomplete:
 			c.Note = r.T("The list may be incomplete.")
-		case len(own) == 0 && !reading.OCR:
+		case len(people) == 0 && !reading.OCR:
 			c.Note = r.T("The text of these pages has not been read. Search for the person.")
-		case len(own) == 0:
+		case len(people) == 0:
 			c.Note = r.T("No record matches the text of these pages. Search for the person.")
 		}
-		p.captionSheets(own)
+		p.markSheets(part, compared)
 		if r.field("search") == part.Key && c.Search != "" {
-			own = r.searchPeople(p, part, own)
+			people = r.searchPeople(p, part, people)
 		}
-		r.setRows(c, own)
+		r.setRows(c, people)
+		for i, row := range c.Rows {
+			c.Rows[i].Finding = r.viewFinding(p, part, row, reading)
+		}
+		if i := slices.IndexFunc(people, func(x fax.FoundPerson) bool { return x.ConfirmedOn == nil }); i >= 0 && !c.Searched {
+			c.Rows[i].AlsoNamed = true
+		}
 	}
 }
 
@@ -144,17 +131,6 @@ func (r *request) setRows(c *personChoice, people []fax.FoundPerson) {
 	}
 	if c.Chosen.Token != "" && !slices.ContainsFunc(c.Rows, func(row foundRow) bool { return row.Token == c.Chosen.Token }) {
 		c.Rows = append(c.Rows, c.Chosen)
-	}
-}
-
-// captionSheets replaces the names that were read on pages with those of their candidates.
-func (p *filingPage) captionSheets(candidates []fax.FoundPerson) {
-	names := map[int][]string{}
-	for _, person := range candidates {
-		for _, page := range person.Pages {
-			names[page] = append(names[page], person.FullName())
-			p.sheet(page).Values = names[page]
-		}
 	}
 }
 

@@ -12,24 +12,12 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/search"
+	"github.com/faxmesh/faxmesh/test/ground/printed"
 )
 
 // read gives the fax "one" a text. A slash ends a line.
 func (c *testCluster) read(t *testing.T, pages ...string) {
-	reading := fax.Reading{OCR: true, Pages: make([]fax.PageReading, len(pages))}
-	for i, page := range pages {
-		for n, line := range strings.Split(page, "/") {
-			for word := range strings.FieldsSeq(line) {
-				reading.Pages[i].Words = append(reading.Pages[i].Words, fax.PageWord{Text: word, Line: n})
-			}
-		}
-	}
-	c.PutReceived(fax.ReceivedFax{ID: "text", Fax: fax.Document{Pages: 1}}, search.EncodeReading(&reading)) // stores the document
-	text := must(c.admin.ReceivedFax(t.Context(), "text"))(t).Fax
-	c.Apply(ledger.OfferReading{Node: "north", OCR: true}, ledger.ReadExisting{})
-	c.Apply(ledger.RecordReading{Fax: "one", Received: true, Document: text, OCR: true})
+	c.PutReading("one", printed.Reading(strings.ReplaceAll(strings.Join(pages, "\f"), " / ", "\n")))
 }
 
 // withLookup gives the destination Records a lookup, and returns its register. While that is nil, the lookup fails.
@@ -83,7 +71,7 @@ func TestPaperIsFiledOnlyForTheNamedPerson(t *testing.T) {
 	expect(url.Values{key + "=person": candidates}, ">File for Grace Quinn, 23 February 1974<")
 	found := personTokens(expect(url.Values{"search": {key}, key + "=search": {"Qui 30.7.1991"}}, ">File 1 paper<"))
 	form.Del("search")
-	expect(choose(found[0]), "Page 1 names Grace Quinn, 23 February 1974, but would be filed for")
+	expect(choose(found[0]), "Page 1 fits the record of Grace Quinn, 23 February 1974")
 
 	known := register.Swap(nil)
 	expect(choose(candidates[0]), "Nothing was filed: the lookup in the records system has failed")
@@ -104,34 +92,77 @@ func TestTwoNamesAreNotFiledAsOne(t *testing.T) {
 	b.submit("/fax/one/file", b.filingForm("/fax/one/file?page=3", "1", "2").Encode()+"&page=3")
 }
 
-func TestRelativeIsNotThePatient(t *testing.T) {
+var tickField = regexp.MustCompile(`name="[^"]*=override" value="([^"]*)" aria-describedby="[^"]*">`)
+
+// choosing returns the form of the fax "one" with one of its candidates chosen.
+func (b *browser) choosing(row int) url.Values {
+	form, token := b.filingForm("/fax/one/file"), personTokens(b.get("/fax/one/file").Body.String())[row]
+	form.Set(form.Get("part")+"=person", token)
+	form.Set(form.Get("part")+"=named", token)
+	return form
+}
+
+func TestDoubtNeedsItsOwnTick(t *testing.T) {
 	c, b := filingDesk(t)
 	c.withLookup(t).Store(&[]fax.FoundPerson{
 		{Number: "1", Name: "Ward", Given: "Dorothy", Born: "1968-12-26"},
 		{Number: "2", Name: "Ward", Given: "Amir", Born: "1998-10-15"},
 		{Number: "3", Name: "Ward", Given: "Amir", Born: "1998-10-15"},
 	})
-	c.read(t, "Patient: Ward, Amir 15.10.1998 / Next of kin: Dorothy Ward 26.12.1968", "Patient: Ward, A. / Dorothy Ward 26.12.1968", "")
-	page := b.get("/fax/one/file").Body.String()
-	equal(t, strings.Contains(page, `data-title="Amir Ward, 15 October 1998 · 3"`), true)
-	for i, want := range map[int]int{2: http.StatusPreconditionRequired, 0: http.StatusSeeOther} { // in the order of the page
-		form := b.filingForm("/fax/one/file")
-		form.Set(form.Get("part")+"=person", personTokens(page)[i])
-		form.Set(form.Get("part")+"=named", personTokens(page)[i])
-		equal(t, b.post("/fax/one/file", form).Code, want)
+	c.read(t, "Patient: Ward, Amir 15.10.1998 / Next of kin: Dorothy Ward 26.12.1968", "", "")
+	equal(t, strings.Contains(b.get("/fax/one/file").Body.String(), `data-title="Amir Ward, 15 October 1998 · 3"`), true)
+	refuse := func(form url.Values, want string) (tick string) {
+		t.Helper()
+		w := b.post("/fax/one/file", form)
+		page := w.Body.String()
+		if w.Code != http.StatusUnprocessableEntity || !strings.Contains(page, want) || !strings.Contains(page, "tick the box") {
+			t.Fatalf("want a refusal with %q, got %d:\n%s", want, w.Code, page)
+		}
+		return tickField.FindStringSubmatch(page)[1]
+	}
+	son, mother := b.choosing(0), b.choosing(2)
+	override := son.Get("part") + "=override"
+	son.Set(override, refuse(mother, "This is Dorothy Ward’s paper"))
+	son.Set("duplicate", "1")
+	son.Set(override, refuse(son, "Page 1 fits the record of Amir Ward, 15 October 1998 · 3."))
+	b.submit("/fax/one/file", son.Encode())
+
+	equal(t, must(c.admin.Filings(t.Context(), "one"))(t)[0].Evidence, fax.EvidenceUnconfirmed)
+	equal(t, strings.Contains(b.get("/fax/one/history").Body.String(), "Confirmed whose paper it is, despite a doubt"), true)
+	equal(t, strings.Contains(b.get("/all/faxes").Body.String(), ">Amir Ward</span>"), true)
+	equal(t, strings.Contains(b.get("/fax/one/fax.pdf").Header().Get("Content-Disposition"), "Amir"), true)
+}
+
+func TestEvidenceIsOnTheScreen(t *testing.T) {
+	for _, x := range []struct{ second, want string }{
+		{"Findings", "<b>Name and date of birth found</b> <span class=\"soft\">Without the name: Pages 2"},
+		{"Last name Yardley / Birth date 7 September 1951", "page 2 seems to be 7 September 1951. The record has 23 February 1974."},
+		{"Patient: Ada " + hostile, "Page 2 names “Ada"},
+	} {
+		c, b := filingDesk(t)
+		c.withLookup(t)
+		c.read(t, "I saw Grace Quinn, born 23.02.1974", x.second, "")
+		page := b.get("/fax/one/file").Body.String()
+		if !strings.Contains(page, x.want) || unescaped(page) || !strings.Contains(page, ".png?turn=0&amp;area=") {
+			t.Errorf("want %q with an image:\n%s", x.want, page)
+		}
 	}
 }
 
-func TestOtherDateOfBirthIsAskedAbout(t *testing.T) {
+func TestProposedCutsAreAcceptedAtOnce(t *testing.T) {
 	c, b := filingDesk(t)
-	c.withLookup(t)
-	c.read(t, "I saw Grace Quinn, born 23.02.1974", "Last name Yardley / Birth date 7 September 1951", "Insured: Ada Quinn *1.2.1950")
-	form, token := b.filingForm("/fax/one/file"), personTokens(b.get("/fax/one/file").Body.String())[0]
-	form.Set(form.Get("part")+"=person", token)
-	form.Set(form.Get("part")+"=named", token)
-	page := b.post("/fax/one/file", form).Body.String()
-	got := regexp.MustCompile(`Page \d (has|names).*?\d{4}`).FindAllString(page, -1)
-	equal(t, got, []string{"Page 2 has the date of birth 7 September 1951", "Page 3 has the date of birth 1.2.1950"})
+	c.withLookup(t).Store(&[]fax.FoundPerson{
+		{Number: "1", Name: "Quinn", Given: "Grace", Born: "1974-02-23"},
+		{Number: "2", Name: "Winter", Given: "Olga", Born: "1942-03-26"},
+	})
+	c.read(t, "Grace Quinn 23.02.1974", "Aylin Novak 28.04.1944", "Olga Winter 26.03.1942")
+	page, form := b.get("/fax/one/file").Body.String(), b.filingForm("/fax/one/file")
+	equal(t, len(form["part"]), 1)
+	equal(t, strings.Count(page, "Somebody else’s?"), 1)
+	form.Set("cuts", regexp.MustCompile(`name="cuts" value="([^"]*)"`).FindStringSubmatch(page)[1])
+	page = b.post("/fax/one/file", form).Body.String()
+	equal(t, regexp.MustCompile(`<legend>.*?<|data-title="\w+|name="cuts"|=person"[^>]* checked`).FindAllString(page, -1),
+		[]string{"<legend>Pages 1 and 2<", `data-title="Grace`, "<legend>Page 3<", `data-title="Olga`})
 }
 
 func TestLookupForms(t *testing.T) {

@@ -41,8 +41,8 @@ func (d *fakeIndex) SearchFaxes(_ context.Context, q fax.Query) ([]fax.Item, err
 	f, err := sampleFax("in1")
 	if f.Labels, f.Title = d.labels, d.title; q.Words != "" {
 		f.Snippet = &fax.Snippet{Page: 1, Before: "<Anna> ", Match: "Müller,"}
-	} else if q.Preview {
-		f.Snippet = &fax.Snippet{Line: "Patient: <Anna>"}
+	} else if q.Captions {
+		f.Snippet = &fax.Snippet{Person: "<Anna>"}
 	}
 	return []fax.Item{{Received: &f, Near: near}}, err
 }
@@ -99,11 +99,11 @@ func TestSearchCountsUnreadFaxes(t *testing.T) {
 	}
 }
 
-func TestRowWithoutTitleShowsPreview(t *testing.T) {
+func TestRowWithoutTitleShowsPerson(t *testing.T) {
 	for title, want := range map[string]bool{"": true, "Referral": false} {
 		b := signedInAt(t, fakeLogin{(&fakeIndex{title: title}).desk()})
-		if got := strings.Contains(b.get("/received").Body.String(), `>Patient: &lt;Anna&gt;</span>`); got != want {
-			t.Errorf("with the title %q, the preview is shown: %v", title, got)
+		if got := strings.Contains(b.get("/received").Body.String(), `>&lt;Anna&gt;</span>`); got != want {
+			t.Errorf("with the title %q, the person is shown: %v", title, got)
 		}
 	}
 }

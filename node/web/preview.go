@@ -165,7 +165,7 @@ func (r *request) downloadCopy(p preview) error {
 		return err
 	}
 	if p.redacted {
-		original.Title, original.caption, original.preview = "", "", ""
+		original.Title, original.person, original.heading = "", "", ""
 	}
 	pages, err := inRanges(original.Pages, p.only)
 	if err != nil {

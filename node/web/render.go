@@ -218,7 +218,7 @@ func (s *Server) errorText(q *http.Request, l *locale.Locale, err error) string 
 
 func httpStatus(err error) int {
 	switch fax.KindOf(err) {
-	case fax.Invalid, fax.Unsupported, fax.Locked, fax.Incomplete, fax.Unredacted:
+	case fax.Invalid, fax.Unsupported, fax.Locked, fax.Incomplete, fax.Unredacted, fax.Unconfirmed:
 		return http.StatusUnprocessableEntity
 	case fax.NotFound:
 		return http.StatusNotFound

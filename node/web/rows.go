@@ -18,8 +18,7 @@ type row struct {
 	Draft, Address  string // ID and URL of a draft
 	Given           bool   // the draft is with a colleague
 	Title           string
-	Preview         string // words from the first page of a received fax without a title
-	Heading, Person string // shown instead of Preview; see fax.Snippet
+	Person, Heading string // of a received fax without a title; see fax.Snippet
 	Number          string // of the sender or recipient
 	shownNumber     string // formatted
 	At              fax.Millis
@@ -42,7 +41,7 @@ type row struct {
 }
 
 // Subject returns the first line of the row.
-func (x row) Subject() string { return cmp.Or(x.Title, x.Preview, x.Name) }
+func (x row) Subject() string { return cmp.Or(x.Title, x.Person, x.Name) }
 
 // Origin returns the second line of the row, which repeats nothing of the first.
 func (x row) Origin() string {
@@ -129,7 +128,7 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 		x.Snippet = snippet
 	}
 	if snippet != nil && item.Received != nil && x.Title == "" {
-		x.Preview, x.Heading, x.Person = snippet.Line, snippet.Heading, snippet.Person
+		x.Person, x.Heading = snippet.Person, snippet.Heading
 	}
 	for _, t := range details.Tasks {
 		if t.Mine && t.Holder != "" {

@@ -242,7 +242,7 @@ func (r *request) draftSubject(d fax.Draft) (x row) {
 	if original != "" {
 		if f, _, _ := r.visit.LookUpFax(r.Context(), original); f != nil { // otherwise the draft describes itself
 			x = r.receivedRow(*f)
-			x.Preview = r.visit.PreviewLine(r.Context(), f.ID)
+			x.Person = r.visit.Caption(r.Context(), f.ID).Person
 			return r.withNames([]row{x})[0]
 		}
 	}

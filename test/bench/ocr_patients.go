@@ -84,7 +84,7 @@ func (r *ocrRun) measurePatients(only string) error {
 		found, exactly, err = firstResults(ctx, lists, index, searches[i])
 		switch at := slices.Index(found, faxes[i].Place); {
 		case at < 0 || at >= 5:
-			fmt.Fprintf(r.out, "%q misses %q\n", searches[i], texts[faxes[i].Text].Preview())
+			fmt.Fprintf(r.out, "%q misses %q\n", searches[i], texts[faxes[i].Text])
 		case at < exactly:
 			exact++
 			fallthrough

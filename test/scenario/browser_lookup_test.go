@@ -4,6 +4,7 @@ package scenario
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"sync"
@@ -39,6 +40,8 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 		olga    = "Patient: Olga Winter\n\nDate of birth: 26.03.1942\n\n"
 		focused = `document.activeElement.dataset.title ?? document.activeElement.type`
 		button  = `document.querySelector("footer .main").textContent`
+		gap     = `document.querySelector("footer .main").getBoundingClientRect().top -
+			[...document.querySelectorAll(".finding:not([hidden])")].at(-1).getBoundingClientRect().bottom`
 	)
 	b, batch := w.b, w.receive(olga+"Sheet 22\n", "Unreadable\n\nSheet 23\n", grace+"Sheet 24\n")
 	w.receive(grace + "Sheet 21\n")
@@ -52,6 +55,9 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.expect(button, "File 1 paper")
 	b.keys(" ")
 	b.expect(button, "File for Grace Quinn, 23 February 1974")
+	b.awaitText("Name and date of birth found")
+	w.awaitScript(b, `document.querySelector(".finding:not([hidden]) img").naturalHeight > 30`, "true")
+	b.expect(gap+" < 40", "true")
 	w.look("person")
 	b.open(b.script("location.pathname + location.search"))
 	w.awaitScript(b, button, "File for Grace Quinn, 23 February 1974")
@@ -64,16 +70,17 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	w.await("1000001 Report 21;", w.filed)
 	w.awaitScript(b, shownFax, batch)
 
-	// The screen does not wait for a slow records system. A missed cut is asked about.
+	// The screen does not wait for a slow records system. Enter does not file a missed cut.
 	stalled.Lock()
 	b.keys("b")
 	b.awaitText("Looking for the people")
 	stalled.Unlock()
-	w.awaitScript(b, focused, "Olga Winter, 26 March 1942")
-	b.keys(" \rl\r")
-	b.awaitText("Page 3 names Grace Quinn, 23 February 1974, but would be filed for Olga Winter")
-	w.click("#question .quiet")
-	w.awaitScript(b, `document.querySelector("#sheets").inert`, "false")
+	w.awaitScript(b, "document.activeElement.textContent", "Make 1 cut")
+	w.click("fieldset .people input")
+	b.keys("\rl\r\r")
+	b.awaitText("Page 3 fits the record of Grace Quinn, 23 February 1974")
+	b.awaitText("Press Space to tick the box")
+	w.look("doubt")
 	w.click("[name=page][value='2']")
 	w.awaitScript(b, button, "File 2 papers")
 	w.click("[name=page][value='3']")
@@ -83,12 +90,13 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	w.click("fieldset .people input")
 	b.keys("\rl\rqui\r")
 	w.awaitScript(b, focused, "Grace Quinn, 23 February 1974")
-	b.keys(" qui 30.7.91")
+	w.click("fieldset:focus-within .people input")
+	b.keys("qui 30.7.91")
 	b.expect(`document.querySelectorAll(".people :checked").length`, "1")
 	b.keys("\r")
 	w.awaitScript(b, focused, "Grace Quinn, 30 July 1991")
 	down.Store(true)
-	b.keys(" \rl\r \rl\r")
+	b.keys(" l\r \r l\r") // the second part has no name, and needs the tick
 	b.awaitText("502 Bad Gateway")
 	b.expect(`[...document.querySelectorAll(".whose")].map(e => e.textContent).join("|")`,
 		"Olga Winter, 26 March 1942|Grace Quinn, 30 July 1991|Grace Quinn, 23 February 1974")
@@ -100,5 +108,39 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.open(b.script("location.pathname + location.search"))
 	w.awaitScript(b, `document.querySelectorAll(".people :checked").length`, "3") // also the one who was searched for
 	w.click("footer .main")
+	b.awaitText("tick the box if the person is right") // a tick does not survive a reload
+	b.keys(" ")
+	w.click("footer .main")
 	w.await("1000001 Letter 24;1000001 Report 21;1000002 Letter 23;1000003 Letter 22;", w.filed)
+}
+
+// Each paper takes three keys: the person, the kind and Enter.
+func TestBrowserFilesBatchWithItsCuts(t *testing.T) {
+	w := newRecordsWard(t)
+	var people []fax.FoundPerson
+	var pages []string
+	var want string
+	for i, name := range []string{"Quinn", "Winter", "Novak", "Hartley", "Berg"} {
+		people = append(people, fax.FoundPerson{Number: fmt.Sprint(1000001 + i), Name: name, Given: "Anna", Born: fmt.Sprint(1951+i, "-03-26")})
+		pages = append(pages, fmt.Sprintf("Patient: Anna %s\n\nDate of birth: 26.03.%d\n\nSheet 2%d\n", name, 1951+i, 1+i))
+		want += fmt.Sprintf("%d Report 2%d;", 1000001+i, 1+i)
+	}
+	records := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(out).Encode(people)
+	}))
+	defer records.Close()
+	l := fax.FilingLookup{Destination: "Records", URL: records.URL + "?n={number}&b={born}", Fill: []string{"Patient=number"}}
+	must(0, w.admin.PutFilingLookup(t.Context(), fax.FilingLookupChange{FilingLookup: l}))(t)
+	w.receive(pages...)
+
+	w.b.open("/todo")
+	w.b.keys("b")
+	w.awaitScript(w.b, "document.activeElement.textContent", "Make 4 cuts")
+	w.look("cuts")
+	w.b.keys("\r")
+	for _, p := range people {
+		w.awaitScript(w.b, `document.activeElement.dataset.title?.split(",")[0]`, p.FullName())
+		w.b.keys(" r\r")
+	}
+	w.await(want, w.filed)
 }

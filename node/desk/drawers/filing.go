@@ -50,12 +50,13 @@ func (d Drawers) Filings(ctx context.Context, id string) ([]fax.Filing, error) {
 	if err != nil {
 		return nil, err
 	}
-	return d.Ledger.Filings(at.id)
+	filings, err := d.Ledger.Filings(at.id)
+	return withEvidence(filings), err
 }
 
 // File queues the papers of a received fax for their destinations, and returns the filings. A repeat with the
 // same key returns them in their present state. Refused values give a fax.FieldErrors. A destination's lookup must
-// confirm the number of each paper.
+// confirm the number of each paper, and the pages are then compared with that person.
 func (d Drawers) File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, error) {
 	d.catchUp(ctx)
 	at, err := d.workplace(ctx, fax.ScopeAssign, r.List, r.Fax)
@@ -77,7 +78,7 @@ func (d Drawers) File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, e
 	}
 	filings, applied, err := d.Ledger.FilingsOf(c)
 	if applied || err != nil {
-		return filings, err
+		return withEvidence(filings), err
 	}
 	if err := d.checkPapers(ctx, &c, r, f.Pages.Pages); err != nil {
 		return nil, err
@@ -92,14 +93,14 @@ func (d Drawers) File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, e
 		}
 	}
 	c.At = access.Now()
-	if _, err := d.Propose(ctx, c); err != nil {
+	if err := d.proposeFiling(ctx, c); err != nil {
 		return nil, err
 	}
 	d.Await(ctx, access.ProposeTimeout, func() bool {
 		filings, applied, err = d.Ledger.FilingsOf(c)
 		return applied
 	})
-	return filings, err
+	return withEvidence(filings, c.Papers...), err
 }
 
 // checkPapers validates the pages and values of r, for a fax of count pages, and adds them to c.
@@ -125,7 +126,11 @@ func (d Drawers) checkPapers(ctx context.Context, c *ledger.FileFax, r fax.Filin
 		}
 		c.Papers = append(c.Papers, p)
 	}
-	if err := d.checkValues(ctx, r.Papers, c.Papers); err != nil || r.Confirm {
+	people, err := d.checkValues(ctx, r.Papers, c.Papers)
+	if err != nil {
+		return err
+	}
+	if err := d.checkEvidence(ctx, c, r, people); err != nil || r.Confirm {
 		return err
 	}
 	return checkNoSharedPage(c.Papers)

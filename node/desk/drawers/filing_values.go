@@ -12,7 +12,8 @@ import (
 )
 
 // checkValues validates the destination and the values of each paper, and sets them in the corresponding element of stored.
-func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []ledger.StoredPaper) error {
+// It returns the person of each paper, or nil if its destination has no lookup.
+func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []ledger.StoredPaper) ([]*fax.FoundPerson, error) {
 	var destinations []fax.FilingDestination
 	indexes := map[string][]int{} // of the papers, by destination
 	for i, p := range papers {
@@ -21,7 +22,7 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 		}
 		t, err := d.usableDestination(ctx, p.Destination)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if indexes[t.Name] == nil {
 			destinations = append(destinations, t)
@@ -29,6 +30,7 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 		indexes[t.Name] = append(indexes[t.Name], i)
 	}
 	var refused fax.FieldErrors
+	people := make([]*fax.FoundPerson, len(papers))
 	for _, t := range destinations {
 		var own []fax.Paper
 		for _, i := range indexes[t.Name] {
@@ -36,10 +38,11 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 		}
 		values, errs, err := d.valuesFor(ctx, t, own)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for n, i := range indexes[t.Name] {
 			stored[i].Destination, stored[i].Fields = t.Name, values[n]
+			people[i] = own[n].Shown
 		}
 		for _, e := range errs {
 			e.Paper = indexes[t.Name][e.Paper]
@@ -48,9 +51,9 @@ func (d Drawers) checkValues(ctx context.Context, papers []fax.Paper, stored []l
 	}
 	if len(refused) > 0 {
 		slices.SortStableFunc(refused, func(a, b fax.FieldError) int { return a.Paper - b.Paper })
-		return refused
+		return nil, refused
 	}
-	return nil
+	return people, nil
 }
 
 // valuesFor returns the values of papers for one destination. Its lookup, if any, confirms and completes them.

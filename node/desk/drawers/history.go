@@ -20,7 +20,7 @@ var (
 	firstActions    = []string{"receive", "submit", "split-from", activity.Expiry}
 	detailedActions = []string{"assign", "withdraw", "pass-on", "end-work", "deputize", "split", "split-from", "view", "mark", "hand-draft", "recall-draft", "download", "browser-print", "hand-out"}
 	plainActions    = []string{"sign", "preview-signature", "comment", "rotate", "set-title", "set-labels", "done", "reopen", "trash", "restore", "delete", "print",
-		"take", "release", "put-aside", "end-aside", "retract", "undo", "file", "filing-failed",
+		"take", "release", "put-aside", "end-aside", "retract", "undo", "override-doubt", "file", "filing-failed",
 		"junk", "resend", "change", "hold", "resume", "cancel", "sent", "failed", "mail-failed", "print-failed", "printer-failed", "folder-failed", activity.Gap}
 )
 

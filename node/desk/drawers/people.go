@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 	"github.com/faxmesh/faxmesh/node/internal/lookup"
 )
 
@@ -42,44 +42,59 @@ func (d Drawers) openLookup(ctx context.Context, id, destination string) (l faxL
 	return l, err
 }
 
-// Candidates returns the people in a destination's records system whom the pages of a received fax name. If the
-// records system needs longer than wait, and that is not 0, the result is pending.
-func (d Drawers) Candidates(ctx context.Context, id, destination string, wait time.Duration) (fax.FoundPeople, error) {
+// Evidence returns the pages of a received fax, with the people in a destination's records system whom they name. If
+// the records system needs longer than wait, and that is not 0, the result is pending.
+func (d Drawers) Evidence(ctx context.Context, id, destination string, wait time.Duration) (evidence.Fax, error) {
 	l, err := d.openLookup(ctx, id, destination)
 	if err != nil {
-		return fax.FoundPeople{}, err
+		return evidence.Fax{}, err
 	}
 	state, reading, err := d.OpenReading(ctx, l.fax.ID)
-	if reading == nil {
-		return fax.FoundPeople{Pending: state == fax.ReadingPending}, err
+	if err != nil {
+		return evidence.Fax{}, err
 	}
-	field, _ := l.destination.NumberField()
-	var pages []lookup.Page
-	for i := range reading.Pages {
-		pages = append(pages, lookup.Page{Words: search.WordsOf(&reading.Pages[i]), Numbers: numbersOn(reading.Pages[i], field)})
-	}
-	found, err := l.Candidates(ctx, pages, l.fax.At.Time(), wait)
-	if err == nil && !found.Pending {
-		err = d.Disclose(l.account, disclosure.Matched(l.destination.Name, len(found.People)), l.fax.ID)
+	found, err := l.compare(ctx, state, reading, wait)
+	if err == nil && len(found.Pages) > 0 {
+		err = d.Disclose(l.account, disclosure.Matched(l.destination.Name, len(found.Candidates(found.All()))), l.fax.ID)
 	}
 	if err != nil {
-		return fax.FoundPeople{}, err
+		return evidence.Fax{}, err
 	}
-	found.Pending = found.Pending || state == fax.ReadingPending
 	return found, nil
 }
 
+// Candidates summarizes the Evidence of a whole fax.
+func (d Drawers) Candidates(ctx context.Context, id, destination string) (fax.FoundPeople, error) {
+	found, err := d.Evidence(ctx, id, destination, 0)
+	cuts, _ := found.Cuts(found.All())
+	return fax.FoundPeople{People: found.Candidates(found.All()), Incomplete: found.Incomplete, Pending: found.Pending, Cuts: cuts}, err
+}
+
+func (l faxLookup) compare(ctx context.Context, state fax.ReadingState, reading *fax.Reading, wait time.Duration) (evidence.Fax, error) {
+	if reading == nil || !reading.OCR {
+		return evidence.Fax{Pending: state == fax.ReadingPending}, nil
+	}
+	field, _ := l.destination.NumberField()
+	var numbers [][]fax.FieldSuggestion
+	for _, page := range reading.Pages {
+		numbers = append(numbers, numbersOn(page, field))
+	}
+	found, err := l.Compare(ctx, reading, numbers, l.fax.At.Time(), wait)
+	found.Pending = found.Pending || state == fax.ReadingPending
+	return found, err
+}
+
 // numbersOn returns the values on a page that fit the pattern of a field, with the doubtful ones last.
-func numbersOn(page fax.PageReading, field fax.FilingField) []string {
+func numbersOn(page fax.PageReading, field fax.FilingField) []fax.FieldSuggestion {
 	if field.Pattern == "" {
 		return nil
 	}
-	var likely, doubtful []string
+	var likely, doubtful []fax.FieldSuggestion
 	for _, s := range valuesOn(page, field, field.Matcher()) {
 		if s.Doubtful {
-			doubtful = append(doubtful, s.Value)
+			doubtful = append(doubtful, s)
 		} else {
-			likely = append(likely, s.Value)
+			likely = append(likely, s)
 		}
 	}
 	return slices.Concat(likely, doubtful)

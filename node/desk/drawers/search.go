@@ -12,7 +12,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/cabinet"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
-	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
@@ -52,14 +51,14 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		err = d.Ledger.AddTasks(items, sight.WorkerOf(a, q.Department), access.Now())
 	}
 	faxes := slices.DeleteFunc(slices.Clone(items), func(i fax.Item) bool { return i.Received == nil && i.Job == nil })
-	how, previews := disclosure.Listed, q.Preview && views
-	if previews {
-		pages.AddPreviews(d.cfg.Books.Texts, faxes)
+	how, captions := disclosure.Listed, q.Captions && views
+	if captions {
+		d.addCaptions(faxes)
 	}
 	if q.Words != "" {
 		how = disclosure.Found
 	}
-	d.DiscloseItems(a, how, faxes, previews)
+	d.DiscloseItems(a, how, faxes, captions)
 	return items, err
 }
 

@@ -131,7 +131,7 @@ func valueAt(words []fax.PageWord, match func(string) string) (s fax.FieldSugges
 		if w.Line != words[0].Line {
 			break
 		}
-		text, box = strings.TrimSpace(text+" "+w.Text), enclosing(box, w.Box)
+		text, box = strings.TrimSpace(text+" "+w.Text), box.Union(w.Box)
 		afterCaption := text[len(attachedCaption(words[0].Text)):]
 		for _, candidate := range []string{afterCaption, text} {
 			value := match(strings.Trim(candidate, `.,;:()[]"'|`))
@@ -141,9 +141,4 @@ func valueAt(words []fax.PageWord, match func(string) string) (s fax.FieldSugges
 		}
 	}
 	return s, n
-}
-
-func enclosing(a, b fax.Box) fax.Box {
-	x, y := min(a.X, b.X), min(a.Y, b.Y)
-	return fax.Box{X: x, Y: y, W: max(a.X+a.W, b.X+b.W) - x, H: max(a.Y+a.H, b.Y+b.H) - y}
 }

@@ -1,7 +1,6 @@
 package pages
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -41,21 +40,6 @@ func readingAndSnippet(item fax.Item) (*fax.Document, **fax.Snippet) {
 		return f.Reading, &f.Snippet
 	}
 	return item.Job.Reading, &item.Job.Snippet
-}
-
-// AddPreviews implements fax.Query.Preview. index may be nil.
-func AddPreviews(index *search.TextIndex, items []fax.Item) {
-	for _, item := range items {
-		reading, snippet := readingAndSnippet(item)
-		if reading == nil {
-			continue
-		}
-		if line, caption := index.Describe(search.TextKeyOf(reading.Hash)); line != "" {
-			s := *cmp.Or(*snippet, &fax.Snippet{Before: line}) // a search hit stays
-			s.Line, s.Heading, s.Person = line, caption.Heading, caption.Person
-			*snippet = &s
-		}
-	}
 }
 
 // AddSnippets sets the Snippet of the faxes that q has found, if their text has a search word.

@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/activation"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
@@ -82,8 +83,11 @@ func (Unsupported) UsableDestinations(ctx) ([]fax.FilingDestination, error) {
 func (Unsupported) SuggestFields(ctx, string, string) ([]fax.FieldSuggestion, fax.ReadingState, error) {
 	return *new([]fax.FieldSuggestion), *new(fax.ReadingState), errMissing
 }
-func (Unsupported) Candidates(ctx, string, string, time.Duration) (fax.FoundPeople, error) {
+func (Unsupported) Candidates(ctx, string, string) (fax.FoundPeople, error) {
 	return *new(fax.FoundPeople), errMissing
+}
+func (Unsupported) Evidence(ctx, string, string, time.Duration) (evidence.Fax, error) {
+	return *new(evidence.Fax), errMissing
 }
 func (Unsupported) SearchPeople(ctx, string, string, string) (fax.FoundPeople, error) {
 	return *new(fax.FoundPeople), errMissing

@@ -90,8 +90,7 @@ func (Unsupported) Conflicts(ctx) ([]fax.MergeConflict, error)                { 
 func (Unsupported) Answers(ctx, string) ([]fax.Answer, error)                 { return nil, nil }
 func (Unsupported) CoverPages(ctx) ([]fax.CoverPage, error)                   { return nil, nil }
 func (Unsupported) PersonName(ctx, string) string                             { return "" }
-func (Unsupported) PreviewSnippet(ctx, string) fax.Snippet                    { return fax.Snippet{} }
-func (Unsupported) PreviewLine(ctx, string) string                            { return "" }
+func (Unsupported) Caption(ctx, string) fax.Snippet                           { return fax.Snippet{} }
 func (Unsupported) FlushRoaming(ctx)                                          {}
 func (Unsupported) Account() (fax.Account, error)                             { return fax.Account{}, nil }
 func (Unsupported) AssigneeName(ctx, string, string) (string, error) {

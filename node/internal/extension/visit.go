@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/activation"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
@@ -72,8 +73,7 @@ type Visit interface {
 	// Stored faxes
 	SealText(text string) (string, error)
 	OpenText(sealed string) (string, error)
-	PreviewSnippet(ctx context.Context, id string) fax.Snippet
-	PreviewLine(ctx context.Context, id string) string
+	Caption(ctx context.Context, id string) fax.Snippet
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)
 	CountInbox(ctx context.Context) (fax.InboxCount, error)
@@ -86,7 +86,8 @@ type Visit interface {
 	Filings(ctx context.Context, id string) ([]fax.Filing, error)
 	UsableDestinations(ctx context.Context) ([]fax.FilingDestination, error)
 	SuggestFields(ctx context.Context, id, destination string) ([]fax.FieldSuggestion, fax.ReadingState, error)
-	Candidates(ctx context.Context, id, destination string, wait time.Duration) (fax.FoundPeople, error)
+	Candidates(ctx context.Context, id, destination string) (fax.FoundPeople, error)
+	Evidence(ctx context.Context, id, destination string, wait time.Duration) (evidence.Fax, error)
 	SearchPeople(ctx context.Context, id, destination, search string) (fax.FoundPeople, error)
 	CheckVersion(ctx context.Context, id, version string) error
 	BatchComments(ctx context.Context, id string) (int, error)

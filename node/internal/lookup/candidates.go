@@ -4,46 +4,43 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/search"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 	"github.com/faxmesh/faxmesh/node/internal/idempotency"
 )
 
 const (
-	cluesPerPage = 3   // dates, and as many numbers
-	maxClues     = 300 // of one fax
-
+	maxQueries    = 300              // for one fax
 	candidateTime = 10 * time.Minute // for which candidates stay in memory
 )
 
-// Page is the text of a page.
-type Page struct {
-	Words   []string
-	Numbers []string // those that fit the field for the number, the likeliest first
-}
-
 // candidateSearch is the search for the candidates of one fax. Its result is set when done is closed.
 type candidateSearch struct {
-	done  chan struct{}
-	found fax.FoundPeople
-	err   error
+	done       chan struct{}
+	people     [][]evidence.Person // by page
+	incomplete bool
+	err        error
 }
 
-// Candidates returns the people whose name stands on a page together with their date of birth or number, in the
-// order of the text. After wait, unless that is 0, the result is pending: the search continues for a later call.
-// The caller must not modify the result.
-func (s *Source) Candidates(ctx context.Context, pages []Page, received time.Time, wait time.Duration) (fax.FoundPeople, error) {
-	service, key := s.service, idempotency.Digest(s.lookup, pages, received)
+// Compare finds the people whose name stands on each page of a reading together with their date of birth or number.
+// numbers holds the values on each page that fit the field for the number, the likeliest first. After wait, unless that
+// is 0, the result is pending: the search continues for a later call.
+func (s *Source) Compare(ctx context.Context, reading *fax.Reading, numbers [][]fax.FieldSuggestion, received time.Time,
+	wait time.Duration) (evidence.Fax, error) {
+	found := evidence.Fax{HasCases: !s.url.has(fax.ColumnBorn)}
+	for i, page := range reading.Pages {
+		found.Pages = append(found.Pages, evidence.NewPage(page, numbers[i], received))
+	}
+	service, key := s.service, idempotency.Digest(s.lookup, reading, numbers, received)
 	service.mu.Lock()
 	c := service.candidates[key]
 	if c == nil {
 		c = &candidateSearch{done: make(chan struct{})}
 		service.candidates[key] = c
 		go func() {
-			c.found, c.err = s.findCandidates(context.WithoutCancel(ctx), pages, received)
+			c.people, c.incomplete, c.err = s.findCandidates(context.WithoutCancel(ctx), found.Pages)
 			time.AfterFunc(candidateTime, func() { service.forget(key, c) })
 			close(c.done)
 		}()
@@ -51,15 +48,20 @@ func (s *Source) Candidates(ctx context.Context, pages []Page, received time.Tim
 	service.mu.Unlock()
 	select {
 	case <-c.done:
-		if c.err != nil { // the next call asks again
-			service.forget(key, c)
-		}
-		return c.found, c.err
 	case <-time.After(cmp.Or(wait, 2*seriesTime)):
-		return fax.FoundPeople{Pending: true}, nil
+		return evidence.Fax{Pending: true}, nil
 	case <-ctx.Done():
-		return fax.FoundPeople{}, ctx.Err()
+		return evidence.Fax{}, ctx.Err()
 	}
+	if c.err != nil { // the next call asks again
+		service.forget(key, c)
+		return evidence.Fax{}, c.err
+	}
+	for i, page := range found.Pages {
+		page.People = c.people[i]
+	}
+	found.Incomplete = c.incomplete
+	return found, nil
 }
 
 func (s *Service) forget(key string, c *candidateSearch) {
@@ -70,63 +72,42 @@ func (s *Service) forget(key string, c *candidateSearch) {
 	}
 }
 
-func (s *Source) findCandidates(ctx context.Context, pages []Page, received time.Time) (found fax.FoundPeople, err error) {
+func (s *Source) findCandidates(ctx context.Context, pages []*evidence.Page) (people [][]evidence.Person, incomplete bool, err error) {
 	var all []query
-	clues := make([][]query, len(pages))
+	queries, ranks := make([][]query, len(pages)), map[query]int{}
 	for i, page := range pages {
-		clues[i] = slices.DeleteFunc(page.clues(received), func(q query) bool { return !s.url.supports(q) })
-		for _, q := range clues[i] {
-			if !slices.Contains(all, q) {
-				all = append(all, q)
+		queries[i] = s.queriesFor(page)
+		for rank, q := range queries[i] {
+			if _, ok := ranks[q]; !ok {
+				all, ranks[q] = append(all, q), rank
+			}
+			ranks[q] = min(ranks[q], rank)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b query) int { return ranks[a] - ranks[b] }) // the limit then spares each page's likeliest
+	responses, err := s.askAll(ctx, all[:min(len(all), maxQueries)])
+	if err != nil {
+		return nil, false, err
+	}
+	people, incomplete = make([][]evidence.Person, len(pages)), len(all) > maxQueries
+	for i, page := range pages {
+		for _, q := range queries[i] {
+			incomplete = incomplete || responses[q].incomplete
+			for _, x := range responses[q].matching(q) {
+				if !x.merged && !slices.ContainsFunc(people[i], x.Is) && page.Names(x.Person) {
+					people[i] = append(people[i], x.Person)
+				}
 			}
 		}
 	}
-	found.Incomplete = len(all) > maxClues
-	responses, err := s.askAll(ctx, all[:min(len(all), maxClues)])
-	if err != nil {
-		return fax.FoundPeople{}, err
-	}
-	for i, page := range pages {
-		text := spellings(strings.Join(page.Words, " "))
-		var named []record
-		for _, q := range clues[i] {
-			found.Incomplete = found.Incomplete || responses[q].incomplete
-			named = append(named, slices.DeleteFunc(responses[q].matching(q), func(x record) bool { return x.merged || x.placeOn(text) < 0 })...)
-		}
-		slices.SortStableFunc(named, func(a, b record) int { return a.placeOn(text) - b.placeOn(text) })
-		for _, x := range named {
-			found.People = addCandidate(found.People, x.FoundPerson, i+1)
-		}
-	}
-	return found, nil
+	return people, incomplete, nil
 }
 
-// clues returns the queries for the first numbers of p, and for its oldest dates before the day of reception.
-func (p Page) clues(received time.Time) (queries []query) {
-	var dates [][]string // the days that each may mean, in order
-	for _, written := range search.Dates(p.Words, received.Year()) {
-		days := slices.DeleteFunc(isoDays(written), func(day string) bool { return day >= received.Format(time.DateOnly) })
-		if len(days) > 0 {
-			dates = append(dates, days)
+func (s *Source) queriesFor(page *evidence.Page) (queries []query) {
+	for _, clue := range page.Clues() {
+		for _, value := range clue.Values {
+			queries = append(queries, query{clue.Column, value})
 		}
 	}
-	slices.SortFunc(dates, slices.Compare)
-	dates = slices.CompactFunc(dates, slices.Equal)
-	for _, day := range slices.Concat(dates[:min(len(dates), cluesPerPage)]...) {
-		queries = append(queries, query{fax.ColumnBorn, day})
-	}
-	for _, number := range p.Numbers[:min(len(p.Numbers), cluesPerPage)] {
-		queries = append(queries, query{fax.ColumnNumber, number})
-	}
-	return queries
-}
-
-// addCandidate notes that a page names p. Pages must be added in order.
-func addCandidate(people []fax.FoundPerson, p fax.FoundPerson, page int) []fax.FoundPerson {
-	i := slices.IndexFunc(people, func(old fax.FoundPerson) bool { return samePerson(old, p) })
-	if i < 0 {
-		i, people = len(people), append(people, p)
-	}
-	people[i].Pages = slices.Compact(append(people[i].Pages, page))
-	return people
+	return slices.DeleteFunc(queries, func(q query) bool { return !s.url.supports(q) })
 }

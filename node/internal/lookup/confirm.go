@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 )
 
 // Confirm looks up the number of each paper. Exactly one record must have it, and must agree with the paper's other
-// values. Confirm then replaces those with the record's own. Fields must have the names of the destination's fields.
+// values. Confirm then replaces those with the record's own, and sets Shown. Fields must have the names of the
+// destination's fields.
 func (s *Source) Confirm(ctx context.Context, papers []fax.Paper) (refused fax.FieldErrors, err error) {
 	queries := map[int]query{}
 	var all []query
@@ -29,12 +31,12 @@ func (s *Source) Confirm(ctx context.Context, papers []fax.Paper) (refused fax.F
 	if err != nil {
 		return nil, err
 	}
-	for i, p := range papers {
+	for i := range papers {
 		q, asked := queries[i]
 		if !asked {
 			continue
 		}
-		field, err := s.fill(p, responses[q].matching(q))
+		field, err := s.fill(&papers[i], responses[q].matching(q))
 		if err != nil {
 			refused = append(refused, fax.FieldError{Paper: i, Field: field, Err: err})
 		}
@@ -44,7 +46,7 @@ func (s *Source) Confirm(ctx context.Context, papers []fax.Paper) (refused fax.F
 
 // fill sets the fields of p from the only record with its number, or returns the field that is refused. An error
 // does not quote the record, which only a search may show.
-func (s *Source) fill(p fax.Paper, records []record) (refused string, err error) {
+func (s *Source) fill(p *fax.Paper, records []record) (refused string, err error) {
 	current := slices.DeleteFunc(slices.Clone(records), func(x record) bool { return x.merged })
 	switch {
 	case len(records) == 0:
@@ -68,6 +70,7 @@ func (s *Source) fill(p fax.Paper, records []record) (refused string, err error)
 			return s.number.Name, fax.Errorf(fax.Invalid, "the record has no valid value for the field %s; correct it in the records system", f.Name)
 		}
 	}
+	p.Shown = &current[0].FoundPerson
 	return "", nil
 }
 
@@ -78,13 +81,13 @@ func (x record) agrees(column, text string) bool {
 		return true
 	case column == fax.ColumnBorn:
 		written, _ := typedDate(text)
-		return text == x.Born || slices.Contains(isoDays(written), x.Born)
+		return text == x.Born || slices.Contains(written.ISODays(), x.Born)
 	}
-	return slices.ContainsFunc(x.names, func(n name) bool {
+	return slices.ContainsFunc(x.Names, func(n evidence.Name) bool {
 		if column == fax.ColumnName {
-			return sameName(text, n.family)
+			return sameName(text, n.Family)
 		}
-		return sameName(text, n.given) || sameName(text, n.firstGiven())
+		return sameName(text, n.Given) || sameName(text, n.FirstGiven())
 	})
 }
 

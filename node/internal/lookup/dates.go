@@ -1,22 +1,12 @@
 package lookup
 
 import (
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
-
-// isoDays returns the days that a date may mean as YYYY-MM-DD, in order.
-func isoDays(written search.WrittenDate) (days []string) {
-	for _, day := range written.Days {
-		days = append(days, day.Format(time.DateOnly))
-	}
-	slices.Sort(days)
-	return days
-}
 
 // typedDate returns the date that is all of text.
 func typedDate(text string) (_ search.WrittenDate, ok bool) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 )
 
 // The elements of FHIR R4 that a lookup reads. encoding/json matches their names regardless of case.
@@ -87,10 +88,10 @@ var nameRanks = map[string]int{"official": -3, "usual": -2, "": -1}
 func (p patient) record(system string) (x record, err error) {
 	for _, id := range p.Identifier {
 		if id.System == system && id.Use != "old" && len(id.Value) <= fax.MaxFieldValue {
-			x.numbers = append(x.numbers, plainText(id.Value))
+			x.Numbers = append(x.Numbers, plainText(id.Value))
 		}
 	}
-	x.Number = cmp.Or(x.numbers...)
+	x.Number = cmp.Or(x.Numbers...)
 	slices.SortStableFunc(p.Name, func(a, b humanName) int { return nameRanks[a.Use] - nameRanks[b.Use] })
 	for _, n := range p.Name {
 		family, given := n.Family, strings.Join(n.Given, " ")
@@ -99,11 +100,11 @@ func (p patient) record(system string) (x record, err error) {
 		}
 		family, given = naming.Clip(plainText(family), fax.MaxFieldValue), naming.Clip(plainText(given), fax.MaxFieldValue)
 		if family != "" {
-			x.names = append(x.names, name{family, given})
+			x.Names = append(x.Names, evidence.Name{Family: family, Given: given})
 		}
 	}
-	if len(x.names) > 0 {
-		x.Name, x.Given = x.names[0].family, x.names[0].given
+	if len(x.Names) > 0 {
+		x.Name, x.Given = x.Names[0].Family, x.Names[0].Given
 	}
 	for _, link := range p.Link {
 		x.merged = x.merged || link.Type == "replaced-by"

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/test/ground/printed"
 )
 
 // register is made up. It has namesakes, twins, compound names, and characters that have a meaning in a query.
@@ -100,9 +100,23 @@ func confirm(t *testing.T, s *Source, number, surname, born string) string {
 	return paper.Fields["Surname"] + " " + paper.Fields["Born"]
 }
 
+// candidates returns the people whom a text names. A form feed starts a page.
+func candidates(t *testing.T, s *Source, text string, wait time.Duration) (fax.FoundPeople, error) {
+	reading := printed.Reading(text)
+	numbers := make([][]fax.FieldSuggestion, len(reading.Pages))
+	for i, page := range reading.Pages {
+		for _, w := range page.Words {
+			if s.number.Matcher()(w.Text) != "" {
+				numbers[i] = append(numbers[i], fax.FieldSuggestion{Value: w.Text, Box: w.Box})
+			}
+		}
+	}
+	found, err := s.Compare(t.Context(), reading, numbers, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC), wait)
+	return fax.FoundPeople{People: found.Candidates(found.All()), Pending: found.Pending, Incomplete: found.Incomplete}, err
+}
+
 // checkRegister requires the same results from every server that has the register.
 func checkRegister(t *testing.T, s *Source) {
-	received := time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)
 	for text, want := range map[string]string{
 		"Patient: Grace Quinn DOB 23.02.1974":                                      "1[1]",
 		"QUINN, Grace *23 February 1974\fnothing\fGrace Quinn, 30/07/91":           "1[1] 2[3]",
@@ -115,20 +129,16 @@ func checkRegister(t *testing.T, s *Source) {
 		"Joerg Mueller-Luedenscheid, geb. 24.12.1950":                              "5[1]",
 		"Jorg Muller Ludenscheid 24. Dezember 1950":                                "5[1]",
 		"Anna van der Berg 23.02.1974":                                             "6[1]",
-		"Anna Berg 23.02.1974":                                                     "",
+		"Anna Berg 23.02.1974":                                                     "6[1]",
+		"St Grace Laboratory\n30 Quinn Road\nSandra Murphy 23.02.1974":             "",
 		"Sean OBrien June 16, 1966":                                                "7[1]",
 		"Lisa Weiss 31.01.1980":                                                    "",
 		"患者:山田太郎 1970年10月20日":                                                      "9[1]",
-		"Grace Quinn 1.1.1950 2.2.1951 3.3.1952 23.02.1974":                        "",
+		"Grace Quinn 1.1.1950 2.2.1951 3.3.1952 23.02.1974":                        "1[1]",
+		"Grace Quinn 1.1.50 1.1.51 1.1.52 1.1.53 1.1.54 1.1.55 23.02.1974":         "",
 		"Grace Quinn 04.01.2027 1.1.2026 1.1.2026 2.2.2026 3.3.2026 on 23.02.1974": "1[1]",
 	} {
-		var pages []Page
-		for page := range strings.SplitSeq(text, "\f") {
-			words := strings.Fields(page)
-			numbers := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return s.number.Matcher()(word) == "" })
-			pages = append(pages, Page{words, numbers})
-		}
-		if got := summary(s.Candidates(t.Context(), pages, received, 0)); got != want {
+		if got := summary(candidates(t, s, text, 0)); got != want {
 			t.Errorf("%q has the candidates %q, want %q", text, got, want)
 		}
 	}
@@ -287,13 +297,25 @@ func TestSlowCandidatesArePendingAndAskedOnce(t *testing.T) {
 		<-respond
 		everybody(w, r)
 	})+rowsQuery))
-	page, now := Page{Words: strings.Fields("Grace Quinn 23.02.1974")}, time.Now()
-	if found, err := s.Candidates(t.Context(), []Page{page, page}, now, time.Nanosecond); !found.Pending || err != nil {
+	const text = "Grace Quinn 23.02.1974\fGrace Quinn 23.02.1974"
+	if found, err := candidates(t, s, text, time.Nanosecond); !found.Pending || err != nil {
 		t.Errorf("before the response: %+v, %v", found, err)
 	}
 	close(respond)
-	if got := summary(s.Candidates(t.Context(), []Page{page, page}, now, 0)); got != "1[1 2]" || requests.Load() != 1 {
+	if got := summary(candidates(t, s, text, 0)); got != "1[1 2]" || requests.Load() != 1 {
 		t.Errorf("the candidates are %q after %d requests", got, requests.Load())
+	}
+}
+
+func TestLongBatchLooksUpTheFirstDateOfEachPage(t *testing.T) {
+	s := openSource(t, lookupAt(serve(t, everybody)+rowsQuery))
+	var text strings.Builder
+	for page := range maxQueries / 5 {
+		fmt.Fprintf(&text, "1.1.%[1]d 1.2.%[1]d 1.3.%[1]d 1.4.%[1]d 1.5.%[1]d 1.6.%[1]d\f", 1900+page)
+	}
+	found, err := candidates(t, s, text.String()+"Grace Quinn 23.02.1974", 0)
+	if got := summary(found, err); got != "1[61]" || !found.Incomplete {
+		t.Errorf("the candidates are %q, incomplete: %t", got, found.Incomplete)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/evidence"
 )
 
 // response is the result of one request.
@@ -21,13 +22,9 @@ type response struct {
 
 // record is a person as the records system describes it.
 type record struct {
-	fax.FoundPerson
-	numbers []string // all that are current
-	names   []name   // also earlier ones
-	merged  bool     // another record has replaced this one
+	evidence.Person
+	merged bool // another record has replaced this one
 }
-
-type name struct{ family, given string }
 
 var errNoList = fax.Errorf(fax.Unavailable, "the response is neither a FHIR Bundle nor a JSON array of rows")
 
@@ -60,7 +57,7 @@ func parseRows(body []byte) (r response, err error) {
 			return r, err
 		}
 		if p.Number != "" && p.Name != "" {
-			r.records = append(r.records, record{FoundPerson: p, numbers: []string{p.Number}, names: []name{{p.Name, p.Given}}})
+			r.records = append(r.records, record{Person: evidence.NewPerson(p)})
 		}
 	}
 	return r, nil
@@ -102,12 +99,12 @@ func plainText(text string) string {
 // matching returns the records that a query for a number or a date has asked for. Each shows the number that was asked.
 func (r response) matching(q query) (found []record) {
 	for _, x := range r.records {
-		i := slices.IndexFunc(x.numbers, func(number string) bool { return fax.Fold(number) == fax.Fold(q.value) })
+		i := slices.IndexFunc(x.Numbers, func(number string) bool { return fax.Fold(number) == fax.Fold(q.value) })
 		switch {
 		case q.column == fax.ColumnNumber && i < 0, q.column == fax.ColumnBorn && x.Born != q.value:
 			continue
 		case q.column == fax.ColumnNumber:
-			x.Number = x.numbers[i]
+			x.Number = x.Numbers[i]
 		}
 		found = append(found, x)
 	}

@@ -90,7 +90,7 @@ func (s *Source) planSearch(text string) (plan searchPlan, err error) {
 	}
 	needed := minLetters
 	if len(dates) == 1 {
-		plan.born, needed = isoDays(dates[0]), minLetters-1
+		plan.born, needed = dates[0].ISODays(), minLetters-1
 		words = slices.Delete(words, dates[0].First, dates[0].Last+1)
 	}
 	plan.name = strings.Join(slices.DeleteFunc(words, func(word string) bool { return len(search.NameWords(word)) == 0 }), " ")
@@ -198,7 +198,7 @@ func (s *Source) checkFindable(ctx context.Context, p fax.FoundPerson) error {
 		if err != nil {
 			return err
 		}
-		if !r.incomplete && !slices.ContainsFunc(r.matching(q), func(x record) bool { return slices.Contains(x.numbers, p.Number) }) {
+		if !r.incomplete && !slices.ContainsFunc(r.matching(q), func(x record) bool { return slices.Contains(x.Numbers, p.Number) }) {
 			return fax.Errorf(fax.NotFound, "the date of birth does not find this person; check its parameter in the URL")
 		}
 	}

@@ -33,6 +33,36 @@ restoreEntered(form);
 const chosenPerson = (/** @type {Element} */ part) => one(".people :checked", part);
 const searchBox = (/** @type {Element} */ part) => one("[type=search]", part);
 const personInput = (/** @type {Element} */ part) => chosenPerson(part) ?? one(".people input", part) ?? searchBox(part);
+const openDoubt = (/** @type {Element} */ part) => one(".finding :enabled:not(:checked)[type=checkbox]", part);
+
+/**
+ * showFinding shows what the pages say about the chosen person, or else about the focused or first one.
+ * @param {HTMLElement} part
+ */
+function showFinding(part) {
+  const chosen = chosenPerson(part)?.value, shown = chosen ?? (one(".people :focus", part) ?? one(".people input", part))?.value;
+  for (const finding of all(".finding", part)) {
+    const tick = one("input", finding);
+    finding.hidden = finding.dataset.person !== shown;
+    if (!tick) continue;
+    tick.disabled = finding.dataset.person !== chosen;
+    tick.checked &&= !tick.disabled;
+  }
+}
+
+/**
+ * updateFindings adds the findings of a part from the server. One that is unchanged keeps its tick.
+ * @param {HTMLElement} part
+ * @param {HTMLElement} fresh
+ */
+function updateFindings(part, fresh) {
+  for (const finding of all(".finding", fresh)) {
+    const old = all(".finding", part).find(other => other.dataset.person === finding.dataset.person);
+    if (old?.dataset.id === finding.dataset.id) continue;
+    old?.remove();
+    one(".evidence", part).append(finding);
+  }
+}
 
 // namePeople shows each choice on its part and on the button. The server files only for a person who was named.
 function namePeople() {
@@ -42,6 +72,7 @@ function namePeople() {
     one(".find [type=hidden]", part).value = person?.value ?? "";
     if (whose) whose.textContent = person?.dataset.title ?? whose.dataset.read;
     if (button.dataset.unnamed) button.textContent = person ? t("File for %s", person.dataset.title) : button.dataset.unnamed;
+    showFinding(part);
   }
 }
 
@@ -69,11 +100,13 @@ async function search(part) {
   const response = await request(form.action, { method: "POST", body: fields });
   if (response.status === 401) document.dispatchEvent(new Event("session-ended"));
   if (!response.ok) throw new Error(await response.text());
-  const found = one(`[id="${part.id}"] .people`, new DOMParser().parseFromString(await response.text(), "text/html"));
+  const fresh = new DOMParser().parseFromString(await response.text(), "text/html").getElementById(part.id);
+  const found = fresh && one(".people", fresh);
   if (!found || form.ariaBusy || latestSearch.get(part) !== fields) return;
   const focused = one(":is(.people, .find) :focus", part);
   one(".people", part).replaceWith(found);
   restoreEntered(found);
+  updateFindings(part, fresh);
   namePeople();
   if (box.value === text && focused) reveal("searched" in found.dataset || !text ? personInput(part) : box);
 }
@@ -97,6 +130,7 @@ function updatePart(fresh) {
   if (destination) destination.value = one(":scope > select", fresh)?.value;
   all(".suggestions", part).forEach((list, i) => { if (!list.isEqualNode(suggestions[i])) list.replaceWith(suggestions[i]); });
   one(".whose", part)?.replaceWith(one(".whose", fresh));
+  updateFindings(part, fresh);
   updateCandidates(part, fresh);
   return part;
 }
@@ -109,12 +143,17 @@ function show(page) {
   next.forEach((part, i) => { if (list.children[i] !== part) list.insertBefore(part, list.children[i] ?? null); });
   all("#sheets li", page).forEach((sheet, i) => {
     sheets[i].dataset.part = sheet.dataset.part;
+    sheets[i].toggleAttribute("data-proposed", "proposed" in sheet.dataset);
     one(".values", sheets[i]).replaceWith(one(".values", sheet));
   });
   one("footer .main").dataset.unnamed = one("footer .main", page).dataset.unnamed ?? "";
   for (const selector of ["footer .main", "footer .hint"]) one(selector).replaceChildren(...one(selector, page).childNodes);
   if (focused && !focused.isConnected) form.elements[focused.name]?.focus?.();
   namePeople();
+  const proposal = one("#proposal", page);
+  if (proposal.isEqualNode(one("#proposal"))) return;
+  one("#proposal").replaceWith(proposal);
+  if (!edited) one("button", proposal)?.focus();
 }
 
 let arranged = Promise.resolve();
@@ -128,6 +167,14 @@ function arrange() {
   }).catch(error => { failure.textContent = error.message; });
 }
 
+async function acceptCuts() {
+  for (const cut of all("[data-proposed] [name=page]")) cut.checked = true;
+  edited = true;
+  arrange();
+  await arranged;
+  reveal(firstInput(one("fieldset")));
+}
+
 /** @param {Document} page */
 function showErrors(page) {
   const errors = new Map(all(".field .error", page).map(e => [e.id, e.textContent]));
@@ -139,7 +186,7 @@ function showErrors(page) {
     error.previousElementSibling.ariaInvalid = String(!!error.textContent);
   }
   for (const part of all("fieldset:has(.people)")) one(".people .error", part).textContent = refusals.get(part.id);
-  const first = one("[aria-invalid=true], .people .error:not(:empty)");
+  const first = one("[aria-invalid=true], .people .error:not(:empty)") ?? openDoubt(form);
   if (first) reveal(first.matches(".error") ? personInput(first.closest("fieldset")) : first);
 }
 
@@ -169,6 +216,7 @@ form.addEventListener("submit", (/** @type {SubmitEvent} */ e) => {
   e.preventDefault();
   if (e.submitter?.matches(".find *")) return startSearch(/** @type {HTMLElement} */ (e.submitter.closest("fieldset")));
   if (form.ariaBusy) return;
+  if (e.submitter?.matches("#proposal *")) return acceptCuts();
   const focused = one(":focus", form);
   setBusy(true);
   failure.textContent = "";
@@ -210,6 +258,7 @@ function changed(input) {
     if (input.value) selects.slice(selects.indexOf(input)).forEach(select => { select.value = input.value; });
   }
   if (definesParts(input.name)) return arrange();
+  if (input.matches(".finding *")) return; // a tick does not survive a reload
   if (input.matches(":is(.people, .find) *")) {
     personChanged(input);
   } else {
@@ -237,12 +286,15 @@ form.addEventListener("click", (/** @type {{ target: Element }} */ { target }) =
   }
 });
 
-// The first page of a part comes into view when the part gets the focus. Only the list scrolls, not a phone's window.
+// The first page of a part comes into view when the part gets the focus, and a doubtful page when its tick does. Only
+// the list scrolls, not a phone's window.
 form.addEventListener("focusin", () => {
   const part = one("fieldset:focus-within"), sheet = one(`[data-part="${part?.id}"]`);
   if (!sheet) return;
-  if (!sheet.matches(".current")) one("#sheets").scrollTop = sheet.offsetTop;
+  const doubtful = one(`#sheet-${one(".finding:focus-within")?.dataset.page}`);
+  if (doubtful || !sheet.matches(".current")) one("#sheets").scrollTop = (doubtful ?? sheet).offsetTop;
   all("#sheets li").forEach(other => other.classList.toggle("current", other.dataset.part === part.id));
+  showFinding(part);
 });
 
 const missing = (/** @type {HTMLInputElement} */ input) => input.required && !input.value;
@@ -254,7 +306,7 @@ function firstInput(part) {
   return inputs(part).find(missing) ?? inputs(part)[0] ?? chosenPerson(part) ?? one("select", part);
 }
 
-// advance moves to the next missing value of the focused part, or else to the next part. After the last, it submits.
+// advance moves to the next missing value or tick of the focused part, or else to the next part. After the last, it submits.
 async function advance() {
   await arranged;
   const part = one("fieldset:focus-within"), own = inputs(part ?? form), at = own.indexOf(document.activeElement);
@@ -263,7 +315,8 @@ async function advance() {
     if (one(".people :focus", part)) one(".people .error", part).textContent = t("Press Space to choose a person, or search.");
     return reveal(personInput(part));
   }
-  const next = one(":scope > select:focus", part) && own.length ? firstInput(part) : own.slice(at + 1).find(missing);
+  if (one(".finding :focus:not(:checked)", part)) failure.textContent = t("Press Space to tick the box, or choose another person.");
+  const next = (one(":scope > select:focus", part) && own.length ? firstInput(part) : own.slice(Math.max(at, 0)).find(missing)) ?? openDoubt(part);
   if (next || part.nextElementSibling) reveal(next ?? firstInput(part.nextElementSibling)); else form.requestSubmit();
 }
 
@@ -282,6 +335,14 @@ document.addEventListener("keydown", e => {
   }
 });
 
+// Space chooses a person, and moves on to a missing value.
+form.addEventListener("keyup", e => {
+  const part = one("fieldset:has(.people :focus)"), next = part && inputs(part).find(missing);
+  if (e.key !== " " || !next) return;
+  one(".people :focus", part).click();
+  reveal(next);
+});
+
 async function poll() {
   await arranged;
   if (one("#pending") && !form.ariaBusy && !document.hidden) arrange();
@@ -294,5 +355,5 @@ for (const part of all("fieldset").filter(lacksPerson)) {
   if (entered[part.id + "=person"] && searchBox(part).value) startSearch(part, true);
 }
 const firstPart = one("fieldset"), firstDestination = one("fieldset > select");
-const first = firstDestination?.value === "" ? firstDestination : firstPart && firstInput(firstPart);
+const first = firstDestination?.value === "" ? firstDestination : one("#proposal button") ?? (firstPart && firstInput(firstPart));
 if (first && !one(":focus")) reveal(first);

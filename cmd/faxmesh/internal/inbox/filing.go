@@ -23,7 +23,10 @@ func (a *app) fileCommand() *cobra.Command {
 		Short: "File a received fax into a records system",
 		Long: `File a received fax into one of "faxmesh destinations". Each PAGES starts a paper,
 which becomes a fax of its own with the fields that follow. If one paper is invalid,
-none is filed. A paper that the destination refuses returns to the inbox.`,
+none is filed. A paper that the destination refuses returns to the inbox.
+
+If the destination has a lookup, the recognized text is compared with each paper's
+person. A page that confirms another registered person stops the filing.`,
 		Example: `  faxmesh file 01hq2v records Patient=2047713 Kind=Referral --wait
   faxmesh file 01hq2v records --leave-out 1 2-3 Patient=2047713 4 Patient=3158824`,
 		Args:              cobra.MinimumNArgs(2),
@@ -42,10 +45,15 @@ none is filed. A paper that the destination refuses returns to the inbox.`,
 				switch {
 				case fax.KindOf(err) == fax.Duplicate:
 					return fmt.Errorf("%w\nto file the pages again, add --again", err)
+				case fax.KindOf(err) == fax.Unconfirmed:
+					return fmt.Errorf("%w\nlook at the pages; to file them for this person nevertheless, add --allow-unconfirmed", err)
 				case err != nil:
 					return err
 				}
 				for i := range filings {
+					if filings[i].Evidence == fax.EvidenceUnconfirmed {
+						a.Warn(fmt.Errorf("the text of fax %s does not confirm the person for whom it is filed", filings[i].Fax))
+					}
 					err = cmp.Or(err, checkFiling(cmd.Context(), c, &filings[i], wait))
 				}
 				return cmp.Or(a.printFilings(filings, asJSON), err)
@@ -59,6 +67,8 @@ none is filed. A paper that the destination refuses returns to the inbox.`,
 	})
 	cmd.Flags().StringVar(&r.Key, "idempotency-key", "", "unique key; repeating the command with the same key files nothing twice")
 	cmd.Flags().BoolVar(&r.Confirm, "again", false, "file pages that the destination has or may have")
+	cmd.Flags().BoolVar(&r.Strict, "strict", false, "also stop unless a page confirms the person, and none seems to be another's")
+	cmd.Flags().BoolVar(&r.AllowUnconfirmed, "allow-unconfirmed", false, "file pages that may be about somebody else")
 	cmd.Flags().BoolVarP(&wait, "wait", "w", false, "wait until each paper is delivered or has failed")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

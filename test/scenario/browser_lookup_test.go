@@ -79,7 +79,7 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	w.click("fieldset .people input")
 	b.keys("\rl\r\r")
 	b.awaitText("Page 3 fits the record of Grace Quinn, 23 February 1974")
-	b.awaitText("Press Space to tick the box")
+	b.awaitText("tick the box with Space")
 	w.look("doubt")
 	w.click("[name=page][value='2']")
 	w.awaitScript(b, button, "File 2 papers")

@@ -13,6 +13,7 @@ const definesParts = (/** @type {string} */ name) => /^(page|omit|to-\d+|only|th
 /** @param {HTMLElement} input */
 function reveal(input) {
   input.closest("fieldset")?.scrollIntoView({ block: "nearest" });
+  input.scrollIntoView({ block: "nearest" }); // its margin keeps it clear of the evidence
   input.focus();
   if (input instanceof HTMLInputElement) input.select();
 }
@@ -315,7 +316,7 @@ async function advance() {
     if (one(".people :focus", part)) one(".people .error", part).textContent = t("Press Space to choose a person, or search.");
     return reveal(personInput(part));
   }
-  if (one(".finding :focus:not(:checked)", part)) failure.textContent = t("Press Space to tick the box, or choose another person.");
+  if (one(".finding :focus:not(:checked)", part)) failure.textContent = t("Look at the page. If the person is right, tick the box with Space.");
   const next = (one(":scope > select:focus", part) && own.length ? firstInput(part) : own.slice(Math.max(at, 0)).find(missing)) ?? openDoubt(part);
   if (next || part.nextElementSibling) reveal(next ?? firstInput(part.nextElementSibling)); else form.requestSubmit();
 }

@@ -20,10 +20,11 @@ var (
 	// colon, the label could head a column, and a value on another line could belong to another label.
 	patientField = regexp.MustCompile(
 		`(?i)(?:^|[\r\t])[^\pL\d\r\t]*(?:(?:patient|client)(?:'s)?(?: name)?|patient(?:/?in|e)|paciente|mandant(?:in)?|患者(?:氏?名)?) ?[:;：][ \t]?([^\r\t]+)`)
-	// kindOfPaper matches the start of a heading, up to the word that says what a paper is.
+	// kindOfPaper matches a heading that says what a paper is. Only words in lower case may follow that word, so no name does.
 	kindOfPaper = regexp.MustCompile(`(?i)(?:^|[\r\t])((?:\pL+ ){0,2}\pL*(?:` +
 		`report|results?|referral|summary|prescription|request|letter|note|order|record|authori[sz]ation|` +
-		`befund|bericht|brief|überweisung|rezept|verordnung|compte rendu|ordonnance|informe|receta|提供書|報告書|処方箋)) ?(?:[\r\t:]|$)`)
+		`befund|bericht|brief|überweisung|rezept|verordnung|compte rendu|ordonnance|informe|receta|提供書|報告書|処方箋)` +
+		`(?-i:(?: \p{Ll}+){0,4})) ?(?:[\r\t:]|$)`)
 )
 
 // Caption says whom a text concerns, and what kind of paper it is.
@@ -38,8 +39,7 @@ func (t Text) Caption() Caption {
 		if names == nil {
 			continue
 		}
-		patient := namedAlone(names[0])
-		if slices.ContainsFunc(pages, func(other string) bool { return mayBeAnothers(other, patient) }) {
+		if slices.ContainsFunc(pages, func(other string) bool { return mayBeAnothers(other, names[0]) }) {
 			break
 		}
 		return Caption{names[0], headingIn(page[:start])}
@@ -57,15 +57,16 @@ func patientNames(page string) (names []string, start int) {
 	return names, start
 }
 
-func namedAlone(name string) NamedPage {
-	return NamedPage{name: withoutTitles(NameWords(name)), words: NameWords(name)}
-}
-
-// mayBeAnothers reports whether a page labels another patient, or lacks the patient's name but has another or an old date.
-func mayBeAnothers(page string, patient NamedPage) bool {
-	names, _ := patientNames(page)
-	if slices.ContainsFunc(names, func(name string) bool { return namedAlone(name).Differs(patient) }) {
-		return true
+// mayBeAnothers reports whether a page labels another patient, or lacks the patient's name but has another or an old
+// date. Labelled names must agree exactly, because of twins.
+func mayBeAnothers(page, name string) bool {
+	patient := NamedPage{name: withoutTitles(NameWords(name)), words: NameWords(name)}
+	labelled, _ := patientNames(page)
+	for _, other := range labelled {
+		words := withoutTitles(NameWords(other))
+		if !hasWords(words, patient.name) && !hasWords(patient.name, words) {
+			return true
+		}
 	}
 	if named, ok := Text(page).Named(); ok {
 		return named.Differs(patient)
@@ -73,6 +74,13 @@ func mayBeAnothers(page string, patient NamedPage) bool {
 	year := time.Now().Year()
 	hasOldDate := slices.ContainsFunc(Dates(strings.Fields(page), year), func(d WrittenDate) bool { return d.Days[0].Year() < year-1 })
 	return hasOldDate && !NamedPage{words: NameWords(page)}.mentions(patient)
+}
+
+// hasWords reports whether a name has all the words or initials of another.
+func hasWords(name, other []string) bool {
+	return !slices.ContainsFunc(other, func(word string) bool {
+		return !slices.ContainsFunc(name, func(own string) bool { return own == word || isInitial(word, own) })
+	})
 }
 
 // exactName returns the name that starts the value of a field. It returns "" unless the name's end is certain.

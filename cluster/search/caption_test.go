@@ -14,8 +14,9 @@ func TestCaption(t *testing.T) {
 		{"診療情報提供書\n患者氏名：山田 花子", "山田 花子", "診療情報提供書"},
 		{"Date: 2.1.2027    Patient name: BERG, Ida    Dr Amir Haddad", "BERG, Ida", ""},
 		{"Patient: Anna van der Berg DOB: 1.2.1950", "Anna van der Berg", ""},
-		{"Patient: Ida Maria Berg\fPatient: Berq, Ida", "Ida Maria Berg", ""},
+		{"Patient: Ida Maria Berg\fPatient: BERG, I.", "Ida Maria Berg", ""},
 		{"Referral for Joanne Johnson\nName  Date of Birth  Sex\nPatient: Noah Johnson", "Noah Johnson", ""},
+		{"Urgent referral to cardiology\nPatient: Ida Berg", "Ida Berg", "Urgent referral to cardiology"},
 		{"Please see the report\nPatient: Ida Berg", "Ida Berg", ""},
 
 		{text: "Patient    Ordering Physician\nIda Berg    Amir Haddad"},
@@ -29,6 +30,7 @@ func TestCaption(t *testing.T) {
 		{text: "Patient: Ida Berg\nPatient: Eva Novak"},
 		{text: "Patient: Ida Berg\fSodium\fI saw Eva Novak (born 1.2.1960)"},
 		{text: "Patient: Ida Berg\fName    Date of birth    Sex\nNOVAK, Eva    1.2.1960"},
+		{text: "Patient: Maria Rossi\fPatient: Mario Rossi"},
 		{text: "Cover\fLetter\fPatient: Ida Berg"},
 	} {
 		key++

@@ -137,8 +137,9 @@ func TestFilingComparesThePages(t *testing.T) {
 		{text: "Findings\f", options: `"strict":true,`, want: "lacks the person's name"},
 		{text: grace + "\f", options: `"strict":true,`, want: "evidence:confirmed"},
 		{want: "evidence:unchecked"}, // the text is pending from now on
-		{text: olga + "\f", refusesDates: true, want: "evidence:unchecked"},
-		{text: olga + "\f", refusesDates: true, options: `"strict":true,`, want: "not been checked yet"},
+		{text: olga + "\f", refusesDates: true, want: "urn:faxmesh:unavailable"},
+		{text: olga + "\f", refusesDates: true, options: `"allow_unconfirmed":true,`, want: "evidence:unchecked"},
+		{options: `"strict":true,`, want: "not been checked yet"},
 	} {
 		id := fmt.Sprint("fax", i)
 		refusesDates.Store(step.refusesDates)

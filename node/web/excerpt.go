@@ -16,12 +16,12 @@ const excerptLeft, excerptRight, excerptAbove = 2200, 300, 50
 // The evidence for a person includes the neighbouring lines, because only the user sees that one says "Mother". A
 // wider or higher area would be too small to read.
 const (
-	evidenceAbove, evidenceRight        = 260, 900
-	maxEvidenceWidth, maxEvidenceHeight = 2600, 520 // of the words in one image
+	evidenceAbove, evidenceRight        = 260, 500
+	maxEvidenceWidth, maxEvidenceHeight = 3800, 520 // of the words in one image
 )
 
 // pageHead is the area that is shown of a page on which nothing was found.
-var pageHead = fax.Box{W: fax.BoxScale, H: fax.BoxScale / 3}
+var pageHead = fax.Box{W: fax.BoxScale, H: fax.BoxScale / 4}
 
 // excerptURL returns the URL of an image of the words in box, on a page that is turned by degrees.
 func excerptURL(id string, page int, box fax.Box, degrees int) string {
@@ -33,10 +33,16 @@ func evidenceURLs(id string, page int, places []fax.Box, degrees int) (urls []st
 	if len(places) == 0 {
 		return []string{areaURL(id, page, pageHead, degrees)}
 	}
-	if all := places[0].Union(places[len(places)-1]); all.W <= maxEvidenceWidth && all.H <= maxEvidenceHeight {
-		places = []fax.Box{all}
+	areas := []fax.Box{places[0]}
+	for _, b := range places[1:] {
+		both := b.Union(areas[len(areas)-1])
+		if both.W <= maxEvidenceWidth && both.H <= maxEvidenceHeight {
+			areas[len(areas)-1] = both
+		} else {
+			areas = append(areas, b)
+		}
 	}
-	for _, b := range places {
+	for _, b := range areas {
 		urls = append(urls, areaURL(id, page, withMargins(b, evidenceRight, evidenceAbove), degrees))
 	}
 	return urls

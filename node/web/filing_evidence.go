@@ -13,6 +13,9 @@ import (
 // candidateWait is how long the screen waits for a slow records system. It then appears without candidates, and polls.
 const candidateWait = time.Second
 
+// maxFurtherDoubts is the number of foreign pages, after the first, that are described one by one.
+const maxFurtherDoubts = 2
+
 // comparison is the result of comparing a fax with the records system of a destination.
 type comparison struct {
 	evidence.Fax
@@ -40,11 +43,15 @@ type findingView struct {
 	Found    bool
 	Page     int
 	Images   []string // URLs
-	Nameless string
+	Notes    []string // about the other pages
 }
 
 func findingID(token string, f evidence.Finding) string {
-	return formID(token, fmt.Sprint(f.Doubt, f.Page, f.Other.Number), nil)
+	var doubts string
+	for _, x := range append([]evidence.Finding{f}, f.Further...) {
+		doubts += fmt.Sprintln(x.Doubt, x.Page, x.Other.Number)
+	}
+	return formID(token, doubts, nil)
 }
 
 // overridesDoubt reports whether the user has ticked the present doubt about the person of a part.
@@ -57,7 +64,8 @@ func (r *request) overridesDoubt(p *filingPage, part *filingPart) bool {
 }
 
 func (r *request) viewFinding(p *filingPage, part *filingPart, row foundRow, reading *fax.Reading) findingView {
-	f := r.compare(p, part.Destination, candidateWait).Check(part.Pages, row.FoundPerson)
+	compared := r.compare(p, part.Destination, candidateWait)
+	f := compared.Check(part.Pages, row.FoundPerson)
 	v := findingView{
 		ID:       findingID(row.Token, f),
 		Text:     r.describeFinding(f, row),
@@ -68,8 +76,22 @@ func (r *request) viewFinding(p *filingPage, part *filingPart, row foundRow, rea
 	if f.Page != 0 {
 		v.Images = evidenceURLs(p.ID, f.Page, f.Places, reading.Page(f.Page).Turn())
 	}
-	if len(f.Nameless) > 0 && len(f.Nameless) < len(part.Pages) && !v.Doubtful {
-		v.Nameless = r.T("Without the name: %s", r.namePages(f.Nameless))
+	if compared.err != nil {
+		v.Text = r.T("The pages could not be checked. Look at them yourself.")
+	}
+	var rest []int
+	for i, further := range f.Further {
+		if i < maxFurtherDoubts {
+			v.Notes = append(v.Notes, r.describeFinding(further, row))
+		} else {
+			rest = append(rest, further.Page)
+		}
+	}
+	switch {
+	case rest != nil:
+		v.Notes = append(v.Notes, r.T("Also doubtful: %s", r.namePages(rest)))
+	case v.Found && f.Nameless != nil:
+		v.Notes = append(v.Notes, r.T("Without the name: %s", r.namePages(f.Nameless)))
 	}
 	return v
 }
@@ -82,10 +104,10 @@ func (r *request) describeFinding(f evidence.Finding, row foundRow) string {
 	case evidence.NotFound:
 		return r.T("No page starts with both this name and this date of birth.")
 	case evidence.OtherPerson:
-		return r.T("Page %d fits the record of %s.", f.Page, other.Title+" · "+other.Number)
+		return r.T("Page %d fits another record: %s.", f.Page, other.Title+" · "+other.Number)
 	case evidence.AlsoNamed:
 		return r.T("Page %d also names %s.", f.Page, other.Title)
-	case evidence.LaterBirth:
+	case evidence.SecondBirth:
 		return r.T("Page %d also has the date of birth %s.", f.Page, f.Printed)
 	case evidence.OtherDate:
 		return r.T("The first date of birth on page %d seems to be %s. The record has %s.", f.Page, f.Printed, cmp.Or(row.Birthday, "–"))
@@ -111,7 +133,7 @@ func (r *request) describeFinding(f evidence.Finding, row foundRow) string {
 func (p *filingPage) markSheets(part *filingPart, c comparison) {
 	for _, person := range c.Candidates(part.Pages) {
 		for _, page := range person.ConfirmedOn {
-			p.sheet(page).Values, p.sheet(page).Confirmed = []string{person.FullName()}, true
+			p.sheet(page).Name, p.sheet(page).Confirmed = person.FullName(), true
 		}
 	}
 	cuts, foreign := c.Cuts(part.Pages)

@@ -43,7 +43,8 @@ type filingSheet struct {
 	Foreign      bool     // it confirms nobody, and seems to be about somebody else than the pages before it
 	Proposed     bool     // a cut before it is
 	Part         string   // see filingPart.Key
-	Values       []string // the names on the page, and its values for fields with a pattern; they show where to cut
+	Name         string   // of the person whom the page confirms, or else labels as the patient
+	Values       []string // its values for fields with a pattern; they show where to cut
 }
 
 type filingPart struct {
@@ -52,7 +53,6 @@ type filingPart struct {
 	// therefore never applies to other pages than those for which it was entered.
 	Key    string
 	Name   string
-	Whose  string        // the names on its pages
 	People *personChoice // nil unless the destination has a lookup
 	Inputs []*filingInput
 }
@@ -189,7 +189,9 @@ func (p *filingPage) sheet(page int) *filingSheet {
 // organisation's number or another person's.
 func (r *request) describeParts(p *filingPage) {
 	reading := cmp.Or(r.reading(p.ID), &fax.Reading{})
-	p.nameParts(reading)
+	for i, s := range p.Sheets {
+		p.Sheets[i].Name = textOf(reading, s.Number).Caption().Person
+	}
 	r.listPeople(p, reading)
 	found := map[string][]fax.FieldSuggestion{}
 	for _, part := range p.Parts {
@@ -217,27 +219,19 @@ func textOf(reading *fax.Reading, page int) search.Text {
 	return search.TextOf(&fax.Reading{Pages: []fax.PageReading{*reading.Page(page)}})
 }
 
-// nameParts says on each page, and for each part, whom it concerns.
-func (p *filingPage) nameParts(reading *fax.Reading) {
+// Whose returns the names on the pages of a part.
+func (p *filingPage) Whose(part *filingPart) string {
 	const maxNames = 3
-	for _, part := range p.Parts {
-		var names []string
-		var last search.NamedPage
-		for _, page := range part.Pages {
-			named, ok := textOf(reading, page).Named()
-			if !ok {
-				continue
-			}
-			if names == nil || named.Differs(last) {
-				names = append(names, named.Name)
-			}
-			last, p.sheet(page).Values = named, []string{named.Name}
+	var names []string
+	for _, page := range part.Pages {
+		if name := p.sheet(page).Name; name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
 		}
-		if len(names) > maxNames {
-			names = append(names[:maxNames], "…")
-		}
-		part.Whose = strings.Join(names, " · ")
 	}
+	if len(names) > maxNames {
+		names = append(names[:maxNames], "…")
+	}
+	return strings.Join(names, " · ")
 }
 
 // suggest adds s to an input and to its page, which list each value once. The input lists doubtful values last.

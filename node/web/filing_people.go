@@ -134,7 +134,7 @@ func (r *request) setRows(c *personChoice, people []fax.FoundPerson) {
 	}
 }
 
-// searchPeople returns the result of the part's search, or else its candidates.
+// searchPeople returns the result of the part's search, with its confirmed candidates. Without a result, it returns all candidates.
 func (r *request) searchPeople(p *filingPage, part *filingPart, candidates []fax.FoundPerson) []fax.FoundPerson {
 	c := part.People
 	found, err := r.visit.SearchPeople(r.Context(), p.ID, part.Destination, c.Search)
@@ -150,5 +150,17 @@ func (r *request) searchPeople(p *filingPage, part *filingPart, candidates []fax
 	if !c.Searched {
 		return candidates
 	}
-	return found.People
+	people := found.People
+	for _, candidate := range slices.Backward(candidates) {
+		i := slices.IndexFunc(people, func(x fax.FoundPerson) bool { return x.Number == candidate.Number })
+		switch {
+		case i >= 0: // before any namesake, and as the register has the person now
+			person := people[i]
+			person.Pages = candidate.Pages
+			people = slices.Insert(slices.Delete(people, i, i+1), 0, person)
+		case candidate.ConfirmedOn != nil:
+			people = append(people, candidate)
+		}
+	}
+	return people
 }

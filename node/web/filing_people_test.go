@@ -71,7 +71,7 @@ func TestPaperIsFiledOnlyForTheNamedPerson(t *testing.T) {
 	expect(url.Values{key + "=person": candidates}, ">File for Grace Quinn, 23 February 1974<")
 	found := personTokens(expect(url.Values{"search": {key}, key + "=search": {"Qui 30.7.1991"}}, ">File 1 paper<"))
 	form.Del("search")
-	expect(choose(found[0]), "Page 1 fits the record of Grace Quinn, 23 February 1974")
+	expect(choose(found[0]), "Page 1 fits another record: Grace Quinn, 23 February 1974")
 
 	known := register.Swap(nil)
 	expect(choose(candidates[0]), "Nothing was filed: the lookup in the records system has failed")
@@ -84,7 +84,7 @@ func TestPaperIsFiledOnlyForTheNamedPerson(t *testing.T) {
 
 func TestTwoNamesAreNotFiledAsOne(t *testing.T) {
 	c, b := filingDesk(t)
-	c.read(t, "Patient: Olga Winter", "Findings", "Re: Aylin Novak / born 28.04.1944")
+	c.read(t, "Patient: Olga Winter", "Findings", "Patient: Aylin Novak / born 28.04.1944")
 	equal(t, strings.Contains(b.get("/fax/one/file").Body.String(), ">Olga Winter · Aylin Novak<"), true)
 	w := b.post("/fax/one/file", b.filingForm("/fax/one/file", "1"))
 	equal(t, w.Code, http.StatusPreconditionRequired)
@@ -124,7 +124,7 @@ func TestDoubtNeedsItsOwnTick(t *testing.T) {
 	override := son.Get("part") + "=override"
 	son.Set(override, refuse(mother, "This is Dorothy Ward’s paper"))
 	son.Set("duplicate", "1")
-	son.Set(override, refuse(son, "Page 1 fits the record of Amir Ward, 15 October 1998 · 3."))
+	son.Set(override, refuse(son, "Page 1 fits another record: Amir Ward, 15 October 1998 · 3."))
 	b.submit("/fax/one/file", son.Encode())
 
 	equal(t, must(c.admin.Filings(t.Context(), "one"))(t)[0].Evidence, fax.EvidenceUnconfirmed)
@@ -134,14 +134,15 @@ func TestDoubtNeedsItsOwnTick(t *testing.T) {
 }
 
 func TestEvidenceIsOnTheScreen(t *testing.T) {
-	for _, x := range []struct{ second, want string }{
-		{"Findings", "<b>Name and date of birth found</b> <span class=\"soft\">Without the name: Pages 2"},
+	for _, x := range []struct{ rest, want string }{
+		{"Findings", `<p>Name and date of birth found</p><p class="note">Without the name: Pages 2`},
 		{"Last name Yardley / Birth date 7 September 1951", "page 2 seems to be 7 September 1951. The record has 23 February 1974."},
+		{"Appendectomy 15.4.1990\fPatient: Priya Raman", `<p class="note">Page 3 names “Priya Raman”.`},
 		{"Patient: Ada " + hostile, "Page 2 names “Ada"},
 	} {
 		c, b := filingDesk(t)
 		c.withLookup(t)
-		c.read(t, "I saw Grace Quinn, born 23.02.1974", x.second, "")
+		c.read(t, "I saw Grace Quinn, born 23.02.1974", x.rest)
 		page := b.get("/fax/one/file").Body.String()
 		if !strings.Contains(page, x.want) || unescaped(page) || !strings.Contains(page, ".png?turn=0&amp;area=") {
 			t.Errorf("want %q with an image:\n%s", x.want, page)

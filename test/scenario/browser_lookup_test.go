@@ -77,9 +77,9 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	stalled.Unlock()
 	w.awaitScript(b, "document.activeElement.textContent", "Make 1 cut")
 	w.click("fieldset .people input")
-	b.keys("\rl\r\r")
-	b.awaitText("Page 3 fits the record of Grace Quinn, 23 February 1974")
-	b.awaitText("tick the box with Space")
+	b.keys("\rl\r l\r") // the keys of a next paper set no tick
+	b.awaitText("Page 3 fits another record: Grace Quinn, 23 February 1974")
+	b.awaitText("tick the box with Tab and Space")
 	w.look("doubt")
 	w.click("[name=page][value='2']")
 	w.awaitScript(b, button, "File 2 papers")
@@ -96,7 +96,7 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.keys("\r")
 	w.awaitScript(b, focused, "Grace Quinn, 30 July 1991")
 	down.Store(true)
-	b.keys(" l\r \r l\r") // the second part has no name, and needs the tick
+	b.keys(" l\r\t \r l\r") // the second part has no name, and needs the tick
 	b.awaitText("502 Bad Gateway")
 	b.expect(`[...document.querySelectorAll(".whose")].map(e => e.textContent).join("|")`,
 		"Olga Winter, 26 March 1942|Grace Quinn, 30 July 1991|Grace Quinn, 23 February 1974")
@@ -109,7 +109,7 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	w.awaitScript(b, `document.querySelectorAll(".people :checked").length`, "3") // also the one who was searched for
 	w.click("footer .main")
 	b.awaitText("tick the box if the person is right") // a tick does not survive a reload
-	b.keys(" ")
+	b.keys("\t ")
 	w.click("footer .main")
 	w.await("1000001 Letter 24;1000001 Report 21;1000002 Letter 23;1000003 Letter 22;", w.filed)
 }

@@ -39,16 +39,15 @@ func TestBrowserDemo(t *testing.T) {
 	await("/waiting", ".row", "1") // the other clerk has taken it
 	await("/todo", ".row .urgent", "1")
 	await("/all/faxes?search=Greta+24.03.1961", ".row", "2")
-	await("/todo", ".row .preview", "5")
+	await("/todo", ".row .captioned", "4")
 	b.open("/todo")
 	b.awaitValue(`document.querySelector("#rows").textContent.includes("Greta Mueller · Laboratory report")`, "true", readyTimeout)
 	followReferral(b)
 
 	b.open("/todo")
-	subject := b.script(`document.querySelector(".row .preview").title`)
 	b.expect(`document.querySelector("#fax-h").textContent`, "Greta Mueller · Repeat prescription request")
 	const fileName = `(await fetch(document.querySelector("[data-download]").href)).headers.get("Content-Disposition")`
-	b.expect(fileName, `attachment; filename="`+subject+`.pdf"`)
+	b.expect(fileName, `attachment; filename="Greta Mueller Repeat prescription request.pdf"`)
 
 	b.press("#pane .drop summary", "[data-text]")
 	b.press("[data-text]", "#fax-text .code")
@@ -113,6 +112,7 @@ func followReferral(b *browser) {
 	b.press(".people input", ".people :checked")
 	b.write("#parts .field select", "r") // the kind of paper
 	b.awaitText("File for Tomasz Kowalczyk, 9 August 1949")
+	b.awaitText("Name and date of birth found")
 	b.screenshot("filing")
 	b.press("#filing .main", "#rows")
 	b.do("open the records system", chromedp.Navigate(records))

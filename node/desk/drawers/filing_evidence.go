@@ -10,20 +10,23 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/evidence"
 )
 
-// checkEvidence compares each paper of c that has a person with its pages, and sets its Check. It fails with
-// Unconfirmed for a doubt that r does not override.
+// checkEvidence compares each paper of c that has a person with its pages, and sets its Check. Unless r overrides
+// that, it fails with Unconfirmed for a doubt, and with Unavailable if the text or the people cannot be fetched.
 func (d Drawers) checkEvidence(ctx context.Context, c *ledger.FileFax, r fax.FilingRequest, people []*fax.FoundPerson) error {
-	compared := map[string]evidence.Fax{} // by destination
+	compared, failures := map[string]evidence.Fax{}, map[string]error{} // by destination
 	for i, person := range people {
 		if person == nil {
 			continue
 		}
-		p := &c.Papers[i]
-		if _, ok := compared[p.Destination]; !ok {
-			compared[p.Destination] = d.evidenceForFiling(ctx, c.Fax, p.Destination)
+		p, to := &c.Papers[i], c.Papers[i].Destination
+		if _, ok := compared[to]; !ok {
+			compared[to], failures[to] = d.evidenceForFiling(ctx, c.Fax, to)
 		}
-		finding := compared[p.Destination].Check(p.Pages, *person)
-		refusal := refusalOf(finding, compared[p.Destination].OthersPage(p.Pages, *person), r.Strict)
+		finding := compared[to].Check(p.Pages, *person)
+		refusal := refusalOf(finding, compared[to].OthersPage(p.Pages, *person), r.Strict)
+		if failures[to] != nil {
+			refusal = fax.Errorf(fax.Unavailable, "nothing was filed: %v", failures[to])
+		}
 		if refusal != nil && !r.AllowUnconfirmed && !r.Papers[i].AllowUnconfirmed {
 			return refusal
 		}
@@ -32,17 +35,17 @@ func (d Drawers) checkEvidence(ctx context.Context, c *ledger.FileFax, r fax.Fil
 	return nil
 }
 
-// evidenceForFiling is like Evidence, but discloses nothing. If the text or the people cannot be fetched, the result is
-// pending: the lookup has confirmed the number, so the paper can be filed unchecked.
-func (d Drawers) evidenceForFiling(ctx context.Context, id, destination string) evidence.Fax {
-	l, lookupErr := d.openLookup(ctx, id, destination)
-	state, reading, readingErr := d.readingOf(ctx, id)
-	if lookupErr != nil || readingErr != nil {
-		return evidence.Fax{Pending: true}
+// evidenceForFiling is like Evidence, but discloses nothing.
+func (d Drawers) evidenceForFiling(ctx context.Context, id, destination string) (evidence.Fax, error) {
+	l, err := d.openLookup(ctx, id, destination)
+	if err != nil {
+		return evidence.Fax{}, err
 	}
-	found, err := l.compare(ctx, state, reading, 0)
-	found.Pending = found.Pending || err != nil
-	return found
+	state, reading, err := d.readingOf(ctx, id)
+	if err != nil {
+		return evidence.Fax{}, err
+	}
+	return l.compare(ctx, state, reading, 0)
 }
 
 // refusalOf returns the reason against filing a paper, or nil. It names no record, which only a search may show.

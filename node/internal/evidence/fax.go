@@ -58,6 +58,10 @@ func (f Fax) Check(pages []int, person fax.FoundPerson) Finding {
 	for _, number := range pages {
 		found := f.page(number).judge(x)
 		found.Page = number
+		own := f.page(number).firstWholeMention(x)
+		if own.whole && !slices.Contains(found.Places, own.box) {
+			found.Places = append(found.Places, own.box)
+		}
 		all = append(all, found)
 		name := f.page(number).firstMention(x)
 		if !name.whole && !name.initial {
@@ -65,6 +69,7 @@ func (f Fax) Check(pages []int, person fax.FoundPerson) Finding {
 		}
 	}
 	result := slices.MaxFunc(all, func(a, b Finding) int { return a.weight() - b.weight() })
+	result.Further = slices.DeleteFunc(all, func(other Finding) bool { return !other.isForeign() || other.Page == result.Page })
 	result.Evidence, result.Nameless = fax.EvidenceUnconfirmed, nameless
 	switch {
 	case result.Doubt == NoDoubt:

@@ -17,7 +17,7 @@ const (
 
 	OtherPerson // the page confirms Finding.Other
 	AlsoNamed   // the page also names Finding.Other, with their date of birth or number
-	LaterBirth  // the page also has the later date of birth Finding.Printed, which may be a child's
+	SecondBirth // the page also has the date of birth Finding.Printed, which may be a child's or the next in a list
 	OtherDate   // the page's first date of birth, Finding.Printed, is not the person's
 	OtherName   // the page labels the name Finding.Printed
 	NameLater   // the page has the surname first without the given name, as a relative's would be
@@ -33,7 +33,8 @@ type Finding struct {
 	ByNumber bool      // the page has the person's number before any date of birth
 	Printed  string
 	Other    fax.FoundPerson
-	Nameless []int // the pages that lack the person's name
+	Further  []Finding // those of the paper's other foreign pages
+	Nameless []int     // the pages that lack the person's name
 }
 
 func (f Finding) isForeign() bool { return f.Doubt >= OtherPerson }
@@ -66,14 +67,29 @@ func (p *Page) judge(x Person) Finding {
 	if i := slices.IndexFunc(others, isRival); i >= 0 {
 		return Finding{Doubt: AlsoNamed, Other: others[i].FoundPerson, Places: []fax.Box{p.firstWholeMention(others[i]).box}}
 	}
-	isLater := func(k key) bool { return k.captioned && !k.belongsTo(x) && x.Born != "" && k.Values[0] > x.Born }
-	if i := slices.IndexFunc(p.keys, isLater); i >= 0 {
-		return Finding{Doubt: LaterBirth, Printed: p.keys[i].printed, Places: []fax.Box{p.keys[i].box}}
+	if second := p.secondBirth(x); second != nil {
+		return Finding{Doubt: SecondBirth, Printed: second.printed, Places: []fax.Box{second.box}}
 	}
 	if p.patient != "" && !x.hasGivenNameIn(p.patient) {
 		return Finding{Doubt: OtherName, Printed: p.patient}
 	}
 	return f
+}
+
+// secondBirth returns a date of birth other than that of x, if a caption announces it and it is later, or if it stands
+// directly below the first one as in a list of patients. Otherwise it returns nil.
+func (p *Page) secondBirth(x Person) *key {
+	first := p.firstKey(x)
+	for i, k := range p.keys {
+		if !k.birth || k.belongsTo(x) || x.Born == "" {
+			continue
+		}
+		isListed := first != nil && first.birth && k.word > first.word && areNear(k.box, first.box) && abs(k.box.X-first.box.X) <= k.box.H
+		if isListed || k.captioned && k.Values[0] > x.Born {
+			return &p.keys[i]
+		}
+	}
+	return nil
 }
 
 // confirms reports whether the page starts with x, and names nobody who may be their child.

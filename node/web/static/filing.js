@@ -34,7 +34,8 @@ restoreEntered(form);
 const chosenPerson = (/** @type {Element} */ part) => one(".people :checked", part);
 const searchBox = (/** @type {Element} */ part) => one("[type=search]", part);
 const personInput = (/** @type {Element} */ part) => chosenPerson(part) ?? one(".people input", part) ?? searchBox(part);
-const openDoubt = (/** @type {Element} */ part) => one(".finding :enabled:not(:checked)[type=checkbox]", part);
+// The focus stops at the reason for a doubt, not at its tick, so that the keys for the next paper cannot set that.
+const openDoubt = (/** @type {Element} */ part) => one(".finding:has(:enabled:not(:checked)) .verdict", part);
 
 /**
  * showFinding shows what the pages say about the chosen person, or else about the focused or first one.
@@ -287,7 +288,7 @@ form.addEventListener("click", (/** @type {{ target: Element }} */ { target }) =
   }
 });
 
-// The first page of a part comes into view when the part gets the focus, and a doubtful page when its tick does. Only
+// The first page of a part comes into view when the part gets the focus, and a doubtful page when its doubt does. Only
 // the list scrolls, not a phone's window.
 form.addEventListener("focusin", () => {
   const part = one("fieldset:focus-within"), sheet = one(`[data-part="${part?.id}"]`);
@@ -296,6 +297,7 @@ form.addEventListener("focusin", () => {
   if (doubtful || !sheet.matches(".current")) one("#sheets").scrollTop = (doubtful ?? sheet).offsetTop;
   all("#sheets li").forEach(other => other.classList.toggle("current", other.dataset.part === part.id));
   showFinding(part);
+  one(".people :focus-visible", part)?.scrollIntoView({ block: "nearest" });
 });
 
 const missing = (/** @type {HTMLInputElement} */ input) => input.required && !input.value;
@@ -316,7 +318,10 @@ async function advance() {
     if (one(".people :focus", part)) one(".people .error", part).textContent = t("Press Space to choose a person, or search.");
     return reveal(personInput(part));
   }
-  if (one(".finding :focus:not(:checked)", part)) failure.textContent = t("Look at the page. If the person is right, tick the box with Space.");
+  if (one(":scope > select:focus", part) && one("#proposal button")) return reveal(one("#proposal button"));
+  if (openDoubt(part) && one(".finding:focus-within", part)) {
+    failure.textContent = t("Look at the page. If the person is right, tick the box with Tab and Space.");
+  }
   const next = (one(":scope > select:focus", part) && own.length ? firstInput(part) : own.slice(Math.max(at, 0)).find(missing)) ?? openDoubt(part);
   if (next || part.nextElementSibling) reveal(next ?? firstInput(part.nextElementSibling)); else form.requestSubmit();
 }
@@ -326,6 +331,7 @@ document.addEventListener("keydown", e => {
   if (e.key === "Escape" && large.checked && large.offsetParent) large.checked = false;
   else if (e.key === "Escape" && !edited) one("#back").click();
   else if (e.key === "Enter" && e.repeat) e.preventDefault();
+  else if (e.key === " " && one(".verdict:focus")) e.preventDefault(); // it would scroll the doubt away
   else if (/^\S$/.test(e.key) && !e.ctrlKey && !e.metaKey && one(".people :focus")) reveal(searchBox(one("fieldset:focus-within")));
   else if (e.key === "Enter" && one("[type=search]:focus", form)) {
     e.preventDefault();

@@ -52,7 +52,7 @@ person. A page that confirms another registered person stops the filing.`,
 				}
 				for i := range filings {
 					if filings[i].Evidence == fax.EvidenceUnconfirmed {
-						a.Warn(fmt.Errorf("the text of fax %s does not confirm the person for whom it is filed", filings[i].Fax))
+						a.Warn(fmt.Errorf("check the pages of fax %s: none confirms the person, or one may be about somebody else", filings[i].Fax))
 					}
 					err = cmp.Or(err, checkFiling(cmd.Context(), c, &filings[i], wait))
 				}

@@ -15,11 +15,14 @@ const (
 	maxNameWords = 5
 )
 
+const patientLabel = `(?i:(?:patient|client)(?:'s)?(?: name)?|patient(?:/?in|e)|paciente|mandant(?:in)?|患者(?:氏?名)?)`
+
 var (
-	// patientField matches a field that is labelled as the patient's or client's name. Its group is the value. Without a
-	// colon, the label could head a column, and a value on another line could belong to another label.
-	patientField = regexp.MustCompile(
-		`(?i)(?:^|[\r\t])[^\pL\d\r\t]*(?:(?:patient|client)(?:'s)?(?: name)?|patient(?:/?in|e)|paciente|mandant(?:in)?|患者(?:氏?名)?) ?[:;：][ \t]?([^\r\t]+)`)
+	// patientField matches a field that is labelled as the patient's or client's name. One of its groups is the value,
+	// which must be on the label's line. Without a colon, the label could head a column, unless the next line has a
+	// date of birth beside its own label.
+	patientField = regexp.MustCompile(`(?:^|[\r\t])[^\pL\d\r\t]*` + patientLabel +
+		`(?: ?[:;：][ \t]?([^\r\t]+)|\t([^\r\t]+)\r` + birthCaptions + `\.?\t\d)`)
 	// kindOfPaper matches a heading that says what a paper is. Only words in lower case may follow that word, so no name does.
 	kindOfPaper = regexp.MustCompile(`(?i)(?:^|[\r\t])((?:\pL+ ){0,2}\pL*(?:` +
 		`report|results?|referral|summary|prescription|request|letter|note|order|record|authori[sz]ation|` +
@@ -50,7 +53,8 @@ func (t Text) Caption() Caption {
 // patientNames returns the names that a page labels as a patient's, and the offset of the first label.
 func patientNames(page string) (names []string, start int) {
 	for _, at := range slices.Backward(patientField.FindAllStringSubmatchIndex(page, -1)) {
-		if name := exactName(page[at[2]:at[3]]); name != "" {
+		name := exactName(string(patientField.ExpandString(nil, "$1$2", page, at)))
+		if name != "" {
 			names, start = slices.Insert(names, 0, name), at[0]
 		}
 	}

@@ -17,6 +17,7 @@ func TestCaption(t *testing.T) {
 		{"Patient: Ida Maria Berg\fPatient: BERG, I.", "Ida Maria Berg", ""},
 		{"Referral for Joanne Johnson\nName  Date of Birth  Sex\nPatient: Noah Johnson", "Noah Johnson", ""},
 		{"Urgent referral to cardiology\nPatient: Ida Berg", "Ida Berg", "Urgent referral to cardiology"},
+		{"Patient    Ida Berg\nDate of birth    1.2.1950", "Ida Berg", ""},
 		{"Please see the report\nPatient: Ida Berg", "Ida Berg", ""},
 
 		{text: "Patient    Ordering Physician\nIda Berg    Amir Haddad"},

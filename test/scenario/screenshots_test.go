@@ -39,7 +39,7 @@ func TestBrowserDemo(t *testing.T) {
 	await("/waiting", ".row", "1") // the other clerk has taken it
 	await("/todo", ".row .urgent", "1")
 	await("/all/faxes?search=Greta+24.03.1961", ".row", "2")
-	await("/todo", ".row .captioned", "4")
+	await("/todo", ".row .captioned", "5")
 	b.open("/todo")
 	b.awaitValue(`document.querySelector("#rows").textContent.includes("Greta Mueller · Laboratory report")`, "true", readyTimeout)
 	followReferral(b)

@@ -154,7 +154,7 @@ func TestCuts(t *testing.T) {
 	}{
 		{[]string{kim, letter, kim, senior, kim}, "#kim #senior", "[4 5]", "[]"},
 		{[]string{murphy, kim, murphy, letter, senior}, "#kim #senior", "[5]", "[1 3]"},
-		{[]string{kim, "Patient: Robert Simmons", senior}, "#kim #senior", "[2]", "[]"},
+		{[]string{kim, "Re: R. Simmons", senior}, "#kim #senior", "[2]", "[]"},
 		{[]string{"Fatima Kim 23.08.1963 for " + senior, senior}, "#kim #senior", "[]", "[]"},
 		{[]string{newborn, "Maria Rossi 14.03.2015", "Mario Rossi 14.03.2015"}, "#infant #maria #mario #mother", "[2 3]", "[]"},
 		{[]string{murphy, letter}, "", "[]", "[]"},
@@ -186,12 +186,18 @@ func FuzzCheck(f *testing.F) {
 	})
 }
 
-func BenchmarkCheck(b *testing.B) {
-	for _, words := range []int{250, fax.MaxPageWords} {
-		b.Run(fmt.Sprint(words, "-words"), func(b *testing.B) {
-			reading := printed.Reading(kim + strings.Repeat("\nFatima Kim was seen with her daughter on 3.5.2011 .", words/10))
+// BenchmarkBatch does the work of the screen for an uncut batch: it checks each candidate against all pages.
+func BenchmarkBatch(b *testing.B) {
+	page := strings.Repeat("\n"+letter, 20) + "\f"
+	for _, pages := range []int{3, 300} {
+		b.Run(fmt.Sprint(pages, "-pages"), func(b *testing.B) {
+			reading := printed.Reading(strings.Repeat(kim+page+senior+page+newborn+page, pages/3))
 			for b.Loop() {
-				compare(reading).Check([]int{1}, person("kim"))
+				f := compare(reading)
+				f.Cuts(f.All())
+				for _, x := range f.Candidates(f.All()) {
+					f.Check(f.All(), x)
+				}
 			}
 		})
 	}

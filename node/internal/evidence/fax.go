@@ -3,6 +3,7 @@ package evidence
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -26,7 +27,7 @@ func (f Fax) All() (numbers []int) {
 // page returns a page, counted from 1. It is empty if its text was not recognized.
 func (f Fax) page(number int) *Page {
 	if number > len(f.Pages) {
-		return &Page{}
+		return NewPage(fax.PageReading{}, nil, time.Time{})
 	}
 	return f.Pages[number-1]
 }
@@ -63,8 +64,7 @@ func (f Fax) Check(pages []int, person fax.FoundPerson) Finding {
 			found.Places = append(found.Places, own.box)
 		}
 		all = append(all, found)
-		name := f.page(number).firstMention(x)
-		if !name.whole && !name.initial {
+		if !f.page(number).firstMention(x).isName() {
 			nameless = append(nameless, number)
 		}
 	}
@@ -141,7 +141,7 @@ func (f Fax) Cuts(pages []int) (cuts, foreign []int) {
 			previous = p
 		default:
 			cover := f.page(pages[i-1])
-			if cover != previous && cover.Names(*owner) && !cover.Names(*earlier) {
+			if cover != previous && cover.firstMention(*owner).isName() && !cover.firstMention(*earlier).isName() {
 				number = pages[i-1]
 				foreign = slices.DeleteFunc(foreign, func(marked int) bool { return marked == number })
 			}

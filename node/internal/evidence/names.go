@@ -81,15 +81,13 @@ type mention struct {
 	initial bool    // only its initial is
 }
 
+func (m mention) isName() bool { return m.whole || m.initial }
+
 // Names reports whether the page has the surname of x together with the given name.
 func (p *Page) Names(x Person) bool { return p.firstWholeMention(x).whole }
 
 func (p *Page) firstWholeMention(x Person) mention {
-	isOnPage := func(words []string) bool { return p.texts[foldStrokes(words[0])] }
 	for _, n := range x.Names {
-		if n.Given != "" && !slices.ContainsFunc(spellings(n.FirstGiven()), isOnPage) { // saves the search for most records
-			continue
-		}
 		for _, m := range p.mentions(n) {
 			if m.whole {
 				return m
@@ -111,10 +109,23 @@ func (p *Page) firstMention(x Person) mention {
 	return first
 }
 
-// mentions returns the places of a surname. A misread one counts only together with the given name. That must be
+func (p *Page) mentions(n Name) []mention {
+	found, ok := p.mentioned[n]
+	if !ok {
+		found = p.findMentions(n)
+		p.mentioned[n] = found
+	}
+	return found
+}
+
+// findMentions returns the places of a surname. A misread one counts only together with the given name. That must be
 // exact, because of twins.
-func (p *Page) mentions(n Name) (found []mention) {
+func (p *Page) findMentions(n Name) (found []mention) {
 	surnames, givens := spellings(n.mainFamily()), spellings(n.FirstGiven())
+	isOnPage := func(words []string) bool { return p.texts[foldStrokes(words[0])] }
+	if len(givens) > 0 && !slices.ContainsFunc(givens, isOnPage) && !slices.ContainsFunc(surnames, isOnPage) {
+		return nil // saves the search for most records
+	}
 	own := slices.Concat(slices.Concat(spellings(n.Family), spellings(n.Given))...)
 	isMisread := search.NearMatcher(n.mainFamily())
 	isOther := func(t token) bool { return len(t.text) > 1 && !slices.Contains(own, t.text) && !isMisread(t.text) }

@@ -19,7 +19,7 @@ const (
 	numbersPerPage = 3
 )
 
-// Page is the text of a page, turned upright.
+// Page is the text of a page, turned upright. It is not safe for concurrent use.
 type Page struct {
 	// People lists the registered people who have one of the page's Clues, and whom it Names.
 	People []Person
@@ -30,6 +30,8 @@ type Page struct {
 	subject string          // the name after a label such as "Re:" or "Name:"
 	patient string          // the name that is labelled as the patient's
 	adults  string          // the last day of birth of an adult
+
+	mentioned map[Name][]mention // cache of findMentions
 }
 
 // A token is a part of a word, as names are compared.
@@ -58,7 +60,11 @@ type Clue struct {
 // NewPage returns a page without People. numbers holds its values that fit the destination's field for the number, the
 // likeliest first.
 func NewPage(reading fax.PageReading, numbers []fax.FieldSuggestion, received time.Time) *Page {
-	p := &Page{texts: map[string]bool{}, adults: received.AddDate(-adultYears, 0, 0).Format(time.DateOnly)}
+	p := &Page{
+		texts:     map[string]bool{},
+		adults:    received.AddDate(-adultYears, 0, 0).Format(time.DateOnly),
+		mentioned: map[Name][]mention{},
+	}
 	words, boxes, field := make([]string, len(reading.Words)), make([]fax.Box, len(reading.Words)), 0
 	for i, w := range reading.Words {
 		words[i], boxes[i] = w.Text, w.Box.Rotated(reading.Turn())

@@ -110,7 +110,7 @@ func (p *Page) owner() *Person {
 // judgeStart compares the page's first date of birth or number, and the first place of the surname, with x.
 func (p *Page) judgeStart(x Person) (f Finding) {
 	name, first := p.firstMention(x), p.firstKey(x)
-	named := name.whole || name.initial
+	named := name.isName()
 	if name != (mention{}) {
 		f.Places = append(f.Places, name.box)
 	}

@@ -41,7 +41,8 @@ func TestCaption(t *testing.T) {
 		}
 	}
 	check(t, x.Remove(map[TextKey]bool{1: true}))
-	if removed, kept := x.Caption(1), x.Caption(2); removed.Person != "" || kept.Person == "" {
+	removed, kept := x.Caption(1), x.Caption(2)
+	if removed.Person != "" || kept.Person == "" {
 		t.Errorf("after the removal of the first text, the captions are %q and %q", removed, kept)
 	}
 }

@@ -146,7 +146,8 @@ func (x *TextIndex) AddTexts(texts map[TextKey]Text) error {
 	}
 	postings := map[string]*[]uint32{}
 	for i, key := range keys {
-		if c := texts[key].Caption(); c.Person != "" {
+		c := texts[key].Caption()
+		if c.Person != "" {
 			postings[captionPrefix(key)+c.Person+"\n"+c.Heading] = &[]uint32{uint32(i)}
 		}
 		eachTerm(texts[key].Words(), func(term []byte, _ []int) {

@@ -149,7 +149,8 @@ func TestFilingComparesThePages(t *testing.T) {
 		}
 		body := `{` + step.options + `"papers":[{"destination":"archive","fields":{"Patient":"7"}}]}`
 		_, got := request(t, c.clerk, "POST", "/faxes/"+id+"/filings", body)
-		if text := fmt.Sprint(got); !strings.Contains(text, step.want) || strings.Contains(text, "Winter") {
+		text := fmt.Sprint(got)
+		if !strings.Contains(text, step.want) || strings.Contains(text, "Winter") {
 			t.Errorf("%+v: %v", step, got)
 		}
 	}

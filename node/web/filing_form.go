@@ -224,7 +224,8 @@ func (p *filingPage) Whose(part *filingPart) string {
 	const maxNames = 3
 	var names []string
 	for _, page := range part.Pages {
-		if name := p.sheet(page).Name; name != "" && !slices.Contains(names, name) {
+		name := p.sheet(page).Name
+		if name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -108,7 +108,8 @@ func (r *request) listPeople(p *filingPage, reading *fax.Reading) {
 		for i, row := range c.Rows {
 			c.Rows[i].Finding = r.viewFinding(p, part, row, reading)
 		}
-		if i := slices.IndexFunc(people, func(x fax.FoundPerson) bool { return x.ConfirmedOn == nil }); i >= 0 && !c.Searched {
+		i := slices.IndexFunc(people, func(x fax.FoundPerson) bool { return x.ConfirmedOn == nil })
+		if i >= 0 && !c.Searched {
 			c.Rows[i].AlsoNamed = true
 		}
 	}

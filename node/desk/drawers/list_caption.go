@@ -39,7 +39,8 @@ func (d Drawers) addCaptions(items []fax.Item) {
 			caption = d.cfg.Books.Texts.Caption(search.TextKeyOf(f.Reading.Hash))
 		}
 		filedFor, _ := d.Ledger.FiledFor(f.ID) // the fax is listed in any case
-		if person := cmp.Or(filedFor, caption.Person); person != "" {
+		person := cmp.Or(filedFor, caption.Person)
+		if person != "" {
 			s := *cmp.Or(f.Snippet, &fax.Snippet{}) // a search hit stays
 			s.Person, s.Heading = person, caption.Heading
 			f.Snippet = &s

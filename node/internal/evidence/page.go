@@ -102,7 +102,8 @@ func NewPage(reading fax.PageReading, numbers []fax.FieldSuggestion, received ti
 	}
 	text := search.TextOf(&fax.Reading{Pages: []fax.PageReading{reading}})
 	p.patient = text.Caption().Person
-	if named, _ := text.Named(); named.Labelled {
+	named, _ := text.Named()
+	if named.Labelled {
 		p.subject = named.Name
 	}
 	return p

@@ -55,7 +55,8 @@ func (f Finding) weight() int {
 // judge compares one page with x. If the page is neither confirmed nor foreign, its doubt is NotFound.
 func (p *Page) judge(x Person) Finding {
 	others := slices.DeleteFunc(slices.Clone(p.People), x.Is)
-	if i := slices.IndexFunc(others, p.confirms); i >= 0 {
+	i := slices.IndexFunc(others, p.confirms)
+	if i >= 0 {
 		return Finding{Doubt: OtherPerson, Other: others[i].FoundPerson, Places: p.judgeStart(others[i]).Places}
 	}
 	f := p.judgeStart(x)
@@ -64,10 +65,12 @@ func (p *Page) judge(x Person) Finding {
 	}
 	// A relative may come before the patient. Only a child is seldom named first without being the patient.
 	isRival := func(other Person) bool { return x.Born <= p.adults || other.Born > x.Born }
-	if i := slices.IndexFunc(others, isRival); i >= 0 {
-		return Finding{Doubt: AlsoNamed, Other: others[i].FoundPerson, Places: []fax.Box{p.firstWholeMention(others[i]).box}}
+	rival := slices.IndexFunc(others, isRival)
+	if rival >= 0 {
+		return Finding{Doubt: AlsoNamed, Other: others[rival].FoundPerson, Places: []fax.Box{p.firstWholeMention(others[rival]).box}}
 	}
-	if second := p.secondBirth(x); second != nil {
+	second := p.secondBirth(x)
+	if second != nil {
 		return Finding{Doubt: SecondBirth, Printed: second.printed, Places: []fax.Box{second.box}}
 	}
 	if p.patient != "" && !x.hasGivenNameIn(p.patient) {

@@ -18,6 +18,7 @@ const excerptLeft, excerptRight, excerptAbove = 2200, 300, 50
 const (
 	evidenceAbove, evidenceRight        = 260, 500
 	maxEvidenceWidth, maxEvidenceHeight = 3800, 520 // of the words in one image
+	minEvidenceWidth                    = 2000
 )
 
 // pageHead is the area that is shown of a page on which nothing was found.
@@ -43,6 +44,7 @@ func evidenceURLs(id string, page int, places []fax.Box, degrees int) (urls []st
 		}
 	}
 	for _, b := range areas {
+		b.W = max(b.W, minEvidenceWidth)
 		urls = append(urls, areaURL(id, page, withMargins(b, evidenceRight, evidenceAbove), degrees))
 	}
 	return urls

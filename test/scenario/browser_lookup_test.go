@@ -77,7 +77,7 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	stalled.Unlock()
 	w.awaitScript(b, "document.activeElement.textContent", "Make 1 cut")
 	w.click("fieldset .people input")
-	b.keys("\rl\r l\r") // the keys of a next paper set no tick
+	b.keys("l\r l\r") // the keys of a next paper set no tick
 	b.awaitText("Page 3 fits another record: Grace Quinn, 23 February 1974")
 	b.awaitText("tick the box with Tab and Space")
 	w.look("doubt")
@@ -91,7 +91,8 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	b.keys("\rl\rqui\r")
 	w.awaitScript(b, focused, "Grace Quinn, 23 February 1974")
 	w.click("fieldset:focus-within .people input")
-	b.keys("qui 30.7.91")
+	w.click("fieldset:focus-within [type=search]")
+	b.keys("\b\b\bqui 30.7.91")
 	b.expect(`document.querySelectorAll(".people :checked").length`, "1")
 	b.keys("\r")
 	w.awaitScript(b, focused, "Grace Quinn, 30 July 1991")
@@ -136,6 +137,7 @@ func TestBrowserFilesBatchWithItsCuts(t *testing.T) {
 	w.b.open("/todo")
 	w.b.keys("b")
 	w.awaitScript(w.b, "document.activeElement.textContent", "Make 4 cuts")
+	w.b.script(`document.querySelector("fieldset > select").focus(); ""`) // as after choosing one of several destinations
 	w.look("cuts")
 	w.b.keys("\r")
 	for _, p := range people {

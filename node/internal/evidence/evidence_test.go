@@ -98,6 +98,7 @@ func TestCheck(t *testing.T) {
 		{"mother before her child", "Joanne Johnson 08/23/1995\nNoah Johnson 12/21/2026", "mother", AlsoNamed, 1, false},
 		{"mother before an unregistered child", "Joanne Johnson 08/23/1995\nBaby Lee DOB 12/22/2026", "mother", SecondBirth, 1, false},
 		{"list", kim + "\nMURPHY, SANDRA  04/15/1960", "kim", SecondBirth, 1, false},
+		{"list in blocks", "Fatima Kim 08/23/1963\n" + letter + "\n\n\n\nPriya Raman 01/19/1958", "kim", SecondBirth, 1, false},
 		{"mother after an unregistered child", "Baby Lee DOB 12/22/2026\nJoanne Johnson 08/23/1995", "mother", OtherDate, 1, false},
 		{"wife before the patient", "Contact: Fatima Kim 08/23/1963\n" + senior, "kim", AlsoNamed, 1, false},
 		{"wife before an unregistered patient", "Contact: Fatima Kim 08/23/1963\nPatient: Carl Kim", "kim", OtherName, 1, false},

@@ -79,20 +79,25 @@ func (p *Page) judge(x Person) Finding {
 	return f
 }
 
-// secondBirth returns a date of birth other than that of x, if a caption announces it and it is later, or if it stands
-// directly below the first one as in a list of patients. Otherwise it returns nil.
+// secondBirth returns a date of birth other than that of x, if a caption announces it and it is later, or if it
+// continues a list of patients. Otherwise it returns nil.
 func (p *Page) secondBirth(x Person) *key {
 	first := p.firstKey(x)
 	for i, k := range p.keys {
 		if !k.birth || k.belongsTo(x) || x.Born == "" {
 			continue
 		}
-		isListed := first != nil && first.birth && k.word > first.word && areNear(k.box, first.box) && abs(k.box.X-first.box.X) <= k.box.H
-		if isListed || k.captioned && k.Values[0] > x.Born {
+		if k.captioned && k.Values[0] > x.Born || first != nil && first.birth && k.isListedWith(*first) {
 			return &p.keys[i]
 		}
 	}
 	return nil
+}
+
+// isListedWith reports whether k stands directly below an earlier date, or follows a name just as that does.
+func (k key) isListedWith(earlier key) bool {
+	isBelow := areNear(k.box, earlier.box) && abs(k.box.X-earlier.box.X) <= k.box.H
+	return k.word > earlier.word && (isBelow || k.afterName && earlier.afterName && !k.captioned && !earlier.captioned)
 }
 
 // confirms reports whether the page starts with x, and names nobody who may be their child.

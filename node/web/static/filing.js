@@ -61,8 +61,11 @@ function updateFindings(part, fresh) {
   for (const finding of all(".finding", fresh)) {
     const old = all(".finding", part).find(other => other.dataset.person === finding.dataset.person);
     if (old?.dataset.id === finding.dataset.id) continue;
+    const hadFocus = old?.matches(":focus-within");
     old?.remove();
     one(".evidence", part).append(finding);
+    finding.hidden &&= !hadFocus;
+    if (hadFocus) one(".verdict", finding).focus();
   }
 }
 
@@ -141,6 +144,7 @@ function updatePart(fresh) {
 function show(page) {
   const next = all("#parts fieldset", page).map(updatePart), list = one("#parts");
   const focused = one("#parts :focus"), sheets = all("#sheets li");
+  const hasCaughtUp = one("#pending") && !one("#pending", page);
   all("fieldset", list).filter(part => !next.includes(part)).forEach(part => part.remove());
   next.forEach((part, i) => { if (list.children[i] !== part) list.insertBefore(part, list.children[i] ?? null); });
   all("#sheets li", page).forEach((sheet, i) => {
@@ -150,8 +154,9 @@ function show(page) {
   });
   one("footer .main").dataset.unnamed = one("footer .main", page).dataset.unnamed ?? "";
   for (const selector of ["footer .main", "footer .hint"]) one(selector).replaceChildren(...one(selector, page).childNodes);
-  if (focused && !focused.isConnected) form.elements[focused.name]?.focus?.();
+  if (focused && !focused.isConnected && !focused.closest(".finding")) form.elements[focused.name]?.focus?.();
   namePeople();
+  if (hasCaughtUp) all("fieldset:has([data-searched])").forEach(part => startSearch(part, true)); // for their findings
   const proposal = one("#proposal", page);
   if (proposal.isEqualNode(one("#proposal"))) return;
   one("#proposal").replaceWith(proposal);
@@ -314,11 +319,11 @@ async function advance() {
   await arranged;
   const part = one("fieldset:focus-within"), own = inputs(part ?? form), at = own.indexOf(document.activeElement);
   if (!part) return reveal(firstInput(one("fieldset")));
+  if (one(":scope > select:focus", part) && one("#proposal button")) return acceptCuts();
   if (lacksPerson(part)) { // Enter never chooses
     if (one(".people :focus", part)) one(".people .error", part).textContent = t("Press Space to choose a person, or search.");
     return reveal(personInput(part));
   }
-  if (one(":scope > select:focus", part) && one("#proposal button")) return reveal(one("#proposal button"));
   if (openDoubt(part) && one(".finding:focus-within", part)) {
     failure.textContent = t("Look at the page. If the person is right, tick the box with Tab and Space.");
   }
@@ -342,13 +347,15 @@ document.addEventListener("keydown", e => {
   }
 });
 
-// Space chooses a person, and moves on to a missing value.
-form.addEventListener("keyup", e => {
+// A person who is chosen with Space or a click leads on to a missing value. The arrow keys stay in the list.
+function leaveChoice() {
   const part = one("fieldset:has(.people :focus)"), next = part && inputs(part).find(missing);
-  if (e.key !== " " || !next) return;
+  if (!next) return;
   one(".people :focus", part).click();
   reveal(next);
-});
+}
+document.addEventListener("keyup", e => { if (e.key === " ") leaveChoice(); });
+document.addEventListener("click", e => { if (e.detail > 0 && e.target === one(".people :focus")) leaveChoice(); });
 
 async function poll() {
   await arranged;

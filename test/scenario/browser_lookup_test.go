@@ -77,6 +77,9 @@ func TestBrowserFilesForConfirmedPerson(t *testing.T) {
 	stalled.Unlock()
 	w.awaitScript(b, "document.activeElement.textContent", "Make 1 cut")
 	w.click("fieldset .people input")
+	// The second half of a double click may land on the tick, which has just appeared.
+	b.script(`document.querySelector(".finding input:enabled").dispatchEvent(new MouseEvent("click", {detail: 2, cancelable: true})); ""`)
+	b.expect(`document.querySelectorAll(".finding :checked").length`, "0")
 	b.keys("l\r l\r") // the keys of a next paper set no tick
 	b.awaitText("Page 3 fits another record: Grace Quinn, 23 February 1974")
 	b.awaitText("tick the box with Tab and Space")

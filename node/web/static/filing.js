@@ -357,6 +357,20 @@ function leaveChoice() {
 document.addEventListener("keyup", e => { if (e.key === " ") leaveChoice(); });
 document.addEventListener("click", e => { if (e.detail > 0 && e.target === one(".people :focus")) leaveChoice(); });
 
+// A choice moves the screen, so the second half of a double click would hit another person, or the tick.
+let hasPressedPerson = false;
+/** @param {MouseEvent} e */
+function dropSecondClick(e) {
+  if (e.detail <= 1) {
+    hasPressedPerson = !!(/** @type {Element} */ (e.target).closest(".people"));
+  } else if (hasPressedPerson) {
+    e.preventDefault();
+    e.stopPropagation();
+  }
+}
+document.addEventListener("mousedown", dropSecondClick, { capture: true });
+document.addEventListener("click", dropSecondClick, { capture: true });
+
 async function poll() {
   await arranged;
   if (one("#pending") && !form.ariaBusy && !document.hidden) arrange();

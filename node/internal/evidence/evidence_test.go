@@ -76,6 +76,7 @@ func TestCheck(t *testing.T) {
 		{"middle name", "Fatima Noor Kim 23.08.1963", "kim", NoDoubt, 1, false},
 		{"misread letters", "Danlel Miiller *24.12.1950", "mueller", NoDoubt, 1, false},
 		{"no spaces", "患者:山田太郎 1970年10月20日", "yamada", NoDoubt, 1, false},
+		{"history below a caption", senior + "\n\n\n\n\nAppendectomy    3.5.2011", "senior", NoDoubt, 1, false},
 		{"child before its mother", newborn, "infant", NoDoubt, 1, false},
 
 		{"no date", "Fatima Kim", "kim", NotFound, 1, false},
@@ -99,6 +100,9 @@ func TestCheck(t *testing.T) {
 		{"mother before an unregistered child", "Joanne Johnson 08/23/1995\nBaby Lee DOB 12/22/2026", "mother", SecondBirth, 1, false},
 		{"list", kim + "\nMURPHY, SANDRA  04/15/1960", "kim", SecondBirth, 1, false},
 		{"list in blocks", "Fatima Kim 08/23/1963\n" + letter + "\n\n\n\nPriya Raman 01/19/1958", "kim", SecondBirth, 1, false},
+		{"list with dates below the names", "Fatima Kim\n08/23/1963\nCheck\n\n\n\nPriya Raman\n01/19/1958", "kim", SecondBirth, 1, false},
+		{"list side by side", "Fatima Kim    Priya Raman\n08/23/1963    01/19/1958", "kim", SecondBirth, 1, false},
+		{"daughter before an unregistered patient", "Fatima Kim DOB 08/23/1963\n\n\n\n\nFor her mother Sun Lee DOB 02/11/1938", "kim", SecondBirth, 1, false},
 		{"mother after an unregistered child", "Baby Lee DOB 12/22/2026\nJoanne Johnson 08/23/1995", "mother", OtherDate, 1, false},
 		{"wife before the patient", "Contact: Fatima Kim 08/23/1963\n" + senior, "kim", AlsoNamed, 1, false},
 		{"wife before an unregistered patient", "Contact: Fatima Kim 08/23/1963\nPatient: Carl Kim", "kim", OtherName, 1, false},

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/search"
@@ -50,7 +49,6 @@ type key struct {
 	box       fax.Box
 	birth     bool // the date counts as a date of birth, whoever is registered
 	captioned bool // it follows a word such as "born"
-	afterName bool // it follows two capitalized words on its line
 }
 
 // Clue is a date or a number to look up.
@@ -100,7 +98,6 @@ func NewPage(reading fax.PageReading, numbers []fax.FieldSuggestion, received ti
 			box:       boxes[d.First].Union(boxes[d.Last]),
 			birth:     captioned || days[0] <= old && !continuesSentence(&reading, d.First),
 			captioned: captioned,
-			afterName: followsName(reading.Words, d.First),
 		})
 	}
 	text := search.TextOf(&fax.Reading{Pages: []fax.PageReading{reading}})
@@ -119,13 +116,6 @@ func continuesSentence(reading *fax.PageReading, word int) bool {
 	}
 	previous := reading.Words[word-1].Text
 	return len(previous) > 1 && !strings.ContainsFunc(previous, func(r rune) bool { return !unicode.IsLower(r) })
-}
-
-func followsName(words []fax.PageWord, word int) bool {
-	return word >= 2 && !slices.ContainsFunc(words[word-2:word], func(w fax.PageWord) bool {
-		initial, _ := utf8.DecodeRuneInString(w.Text)
-		return w.Line != words[word].Line || !unicode.IsUpper(initial) || strings.ContainsAny(w.Text, ":0123456789")
-	})
 }
 
 // Clues returns the first dates and numbers of the page, the likeliest first.

@@ -17,7 +17,7 @@ const (
 
 	OtherPerson // the page confirms Finding.Other
 	AlsoNamed   // the page also names Finding.Other, with their date of birth or number
-	SecondBirth // the page also has the date of birth Finding.Printed, which may be a child's or the next in a list
+	SecondBirth // the page also has the date of birth Finding.Printed, which may be the patient's
 	OtherDate   // the page's first date of birth, Finding.Printed, is not the person's
 	OtherName   // the page labels the name Finding.Printed
 	NameLater   // the page has the surname first without the given name, as a relative's would be
@@ -63,9 +63,7 @@ func (p *Page) judge(x Person) Finding {
 	if f.isForeign() {
 		return f
 	}
-	// A relative may come before the patient. Only a child is seldom named first without being the patient.
-	isRival := func(other Person) bool { return x.Born <= p.adults || other.Born > x.Born }
-	rival := slices.IndexFunc(others, isRival)
+	rival := slices.IndexFunc(others, func(other Person) bool { return p.mayBePatient(other.Born, x) })
 	if rival >= 0 {
 		return Finding{Doubt: AlsoNamed, Other: others[rival].FoundPerson, Places: []fax.Box{p.firstWholeMention(others[rival]).box}}
 	}
@@ -79,25 +77,29 @@ func (p *Page) judge(x Person) Finding {
 	return f
 }
 
-// secondBirth returns a date of birth other than that of x, if a caption announces it and it is later, or if it
-// continues a list of patients. Otherwise it returns nil.
+// mayBePatient reports whether somebody with a date of birth may be the patient, although the page names x first.
+// A relative may come before the patient. Only a child is seldom named first without being the patient.
+func (p *Page) mayBePatient(born string, x Person) bool { return x.Born <= p.adults || born > x.Born }
+
+// secondBirth returns a date of birth other than that of x, if a caption announces it and it may be the patient's, or if
+// it may continue a list of patients. Otherwise it returns nil.
 func (p *Page) secondBirth(x Person) *key {
 	first := p.firstKey(x)
 	for i, k := range p.keys {
 		if !k.birth || k.belongsTo(x) || x.Born == "" {
 			continue
 		}
-		if k.captioned && k.Values[0] > x.Born || first != nil && first.birth && k.isListedWith(*first) {
+		if k.captioned && p.mayBePatient(k.Values[0], x) || first != nil && first.birth && k.isListedWith(*first) {
 			return &p.keys[i]
 		}
 	}
 	return nil
 }
 
-// isListedWith reports whether k stands directly below an earlier date, or follows a name just as that does.
+// isListedWith reports whether k stands directly below an earlier date, or no caption tells the two apart.
 func (k key) isListedWith(earlier key) bool {
 	isBelow := areNear(k.box, earlier.box) && abs(k.box.X-earlier.box.X) <= k.box.H
-	return k.word > earlier.word && (isBelow || k.afterName && earlier.afterName && !k.captioned && !earlier.captioned)
+	return k.word > earlier.word && (isBelow || !k.captioned && !earlier.captioned)
 }
 
 // confirms reports whether the page starts with x, and names nobody who may be their child.

@@ -81,7 +81,7 @@ type FoundPerson struct {
 	Born     string `msgpack:"b,omitempty" json:"born,omitempty"`     // YYYY-MM-DD; FHIR may omit the day and the month
 	Inactive bool   `msgpack:"i,omitempty" json:"inactive,omitempty"` // the record is not in active use
 	Pages    []int  `msgpack:"p,omitempty" json:"pages,omitempty"`    // those that name a candidate, counted from 1
-	// ConfirmedOn lists those of the pages whose first name and date of birth, or number, are the candidate's.
+	// ConfirmedOn lists the pages that start with the candidate's name and date of birth or number.
 	ConfirmedOn []int `msgpack:"c,omitempty" json:"confirmed_on,omitempty"`
 }
 

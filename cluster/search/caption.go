@@ -23,14 +23,14 @@ var (
 	// date of birth beside its own label.
 	patientField = regexp.MustCompile(`(?:^|[\r\t])[^\pL\d\r\t]*` + patientLabel +
 		`(?: ?[:;：][ \t]?([^\r\t]+)|\t([^\r\t]+)\r` + birthCaptions + `\.?\t\d)`)
-	// kindOfPaper matches a heading that says what a paper is. Only words in lower case may follow that word, so no name does.
+	// kindOfPaper matches a heading that ends in a document type. Only words in lower case may follow that word, so no name does.
 	kindOfPaper = regexp.MustCompile(`(?i)(?:^|[\r\t])((?:\pL+ ){0,2}\pL*(?:` +
 		`report|results?|referral|summary|prescription|request|letter|note|order|record|authori[sz]ation|` +
 		`befund|bericht|brief|überweisung|rezept|verordnung|compte rendu|ordonnance|informe|receta|提供書|報告書|処方箋)` +
 		`(?-i:(?: \p{Ll}+){0,4})) ?(?:[\r\t:]|$)`)
 )
 
-// Caption says whom a text concerns, and what kind of paper it is.
+// Caption holds the patient's name and the heading of a text.
 type Caption struct{ Person, Heading string }
 
 // Caption returns the name that one of the first pages labels as the patient's, with the heading above it, if any. It

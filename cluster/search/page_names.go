@@ -12,7 +12,7 @@ import (
 const birthCaptions = `(?i:\b(?:born|(?:date of )?birth|d\.?[o0]\.?b|geb|geboren|geburtsdatum|née? le|naissance|nacid[oa]|nacimiento)\b|生年月日|\*)`
 
 var (
-	// nameCues match the lines that say whom or what a page is about, the most telling first.
+	// nameCues match the labels of a page's person or subject, the most reliable first.
 	nameCues = []*regexp.Regexp{
 		regexp.MustCompile(`(?i)^\W*(patient(in|e)?( name)?|paciente|client|mandant(in)?|insured|versicherter?|患者(氏?名)?) ?[:：]`),
 		regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`),
@@ -140,7 +140,8 @@ func (p NamedPage) Differs(other NamedPage) bool { return !p.mentions(other) && 
 
 func (p NamedPage) mentions(other NamedPage) bool {
 	return !slices.ContainsFunc(other.name[:min(len(other.name), 2)], func(word string) bool {
-		return !slices.ContainsFunc(p.words, NearMatcher(word)) && !slices.ContainsFunc(p.name, func(own string) bool { return isInitial(word, own) })
+		isAbbreviation := slices.ContainsFunc(p.name, func(own string) bool { return isInitial(word, own) })
+		return !isAbbreviation && !slices.ContainsFunc(p.words, NearMatcher(word))
 	})
 }
 

@@ -33,7 +33,7 @@ func (r *request) compare(p *filingPage, destination string, wait time.Duration)
 	return c
 }
 
-// findingView shows what the pages of a part say about a person.
+// findingView shows the evidence.Finding for one person and part.
 type findingView struct {
 	// ID changes with the person and the doubt. It is the value of the check box that overrides the doubt, so that a
 	// tick never covers a doubt that the user has not seen.

@@ -152,8 +152,10 @@ func (p *Page) findMentions(n Name) (found []mention) {
 
 // hasAt reports whether one of the spellings starts at a token.
 func (p *Page) hasAt(i int, spellings [][]string) bool {
+	isWord := func(t token, word string) bool { return foldStrokes(t.text) == foldStrokes(word) }
 	return slices.ContainsFunc(spellings, func(words []string) bool {
-		return slices.EqualFunc(p.tokens[i:min(i+len(words), len(p.tokens))], words, func(t token, word string) bool { return foldStrokes(t.text) == foldStrokes(word) })
+		end := min(i+len(words), len(p.tokens))
+		return slices.EqualFunc(p.tokens[i:end], words, isWord)
 	})
 }
 

@@ -47,7 +47,7 @@ type key struct {
 	printed   string
 	word      int // the index of its first word
 	box       fax.Box
-	birth     bool // the date counts as a date of birth, whoever is registered
+	birth     bool // the date counts as a date of birth, even without a matching record
 	captioned bool // it follows a word such as "born"
 }
 

@@ -96,7 +96,7 @@ func (p *Page) secondBirth(x Person) *key {
 	return nil
 }
 
-// isListedWith reports whether k stands directly below an earlier date, or no caption tells the two apart.
+// isListedWith reports whether k stands directly below an earlier date, or neither has a caption.
 func (k key) isListedWith(earlier key) bool {
 	isBelow := areNear(k.box, earlier.box) && abs(k.box.X-earlier.box.X) <= k.box.H
 	return k.word > earlier.word && (isBelow || !k.captioned && !earlier.captioned)

@@ -24,7 +24,7 @@ type candidateSearch struct {
 	err        error
 }
 
-// Compare finds the people whose name stands on each page of a reading together with their date of birth or number.
+// Compare finds the people whose name appears on each page of a reading together with their date of birth or number.
 // numbers holds the values on each page that fit the field for the number, the likeliest first. After wait, unless that
 // is 0, the result is pending: the search continues for a later call.
 func (s *Source) Compare(ctx context.Context, reading *fax.Reading, numbers [][]fax.FieldSuggestion, received time.Time,

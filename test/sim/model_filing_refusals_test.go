@@ -11,13 +11,28 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// fileAll files a new fax for each patient. The pause lets each outcome precede the next filing.
+// fileAll files a new fax for each patient, each after the outcome of the previous one's first attempt. Otherwise a
+// paper could overtake one that waits for its text.
 func (c *team) fileAll(side int, patients ...string) (filings []fax.Filing) {
 	for _, patient := range patients {
-		filings = append(filings, c.file(side, c.receiveFor(0, "@ward"), patient))
-		time.Sleep(2 * time.Second)
+		filing := c.file(side, c.receiveFor(0, "@ward"), patient)
+		c.awaitFirstAttempt(filing)
+		filings = append(filings, filing)
 	}
 	return filings
+}
+
+// awaitFirstAttempt waits until every running node has the outcome of an attempt to deliver f.
+func (c *team) awaitFirstAttempt(f fax.Filing) {
+	for _, h := range c.up() {
+		c.await("attempt a delivery", 5*time.Minute, func() error {
+			found, err := h.node.Cluster().Ledger().FindDeliveries(fax.DeliveryFilter{Kind: fax.KindFiling, Fax: f.Fax}, 1)
+			if len(found) == 0 || found[0].Tries == 0 {
+				return fmt.Errorf("%s lists %+v (%v)", h.name, found, err)
+			}
+			return nil
+		})
+	}
 }
 
 // awaitRefusalAlarm waits until the alarm of the destination contains want, or has ended if that is "".

@@ -16,7 +16,7 @@ type Draft struct {
 	Documents []DraftDocument `msgpack:"d,omitempty"`  // in page order
 	To        []Recipient     `msgpack:"to,omitempty"` // Number may also be a name from the address book
 	Fields    []DraftField    `msgpack:"f,omitempty"`  // the other input of the form, if the draft was edited
-	Note      string          `msgpack:"n,omitempty"`  // why a print job was not sent directly
+	Note      string          `msgpack:"n,omitempty"`  // what to know before sending, such as why a print job was not sent
 	Updated   Millis          `msgpack:"u"`            // when the draft was last saved; as its version, it grows with every save
 
 	// Replaces, unless 0, makes saving fail with Conflict if the stored draft has another version.
@@ -29,6 +29,19 @@ type Draft struct {
 
 	Preparers []Preparer `msgpack:"pr,omitempty"` // the accounts that have handed the draft on
 	Contacts  []Contact  `msgpack:"ct,omitempty"` // the address book entries that the recipients follow
+}
+
+// Notes of a draft that may have been sent already.
+var (
+	DraftRestored = DeclareMessage("draft-may-be-sent",
+		"this draft may have been sent before a restore or rollback; ask the receiver before you send it")
+	DraftSubmitted = DeclareMessage("draft-submitted",
+		"this fax is being submitted, or the server could not confirm it; check Pending and Sent before you send it again")
+)
+
+// MayHaveBeenSent reports whether the note of d warns that sending it may double a fax.
+func (d *Draft) MayHaveBeenSent() bool {
+	return d.Note == DraftRestored.With().String() || d.Note == DraftSubmitted.With().String()
 }
 
 // Contact links a recipient to an address book entry.

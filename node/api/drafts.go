@@ -17,7 +17,7 @@ type Draft struct {
 	// Fields holds the other input of the web client's form. "cover": "on" adds a cover page with
 	// "person", "company", "subject" and "message". Return further fields unchanged.
 	Fields  map[string]string `json:"fields,omitempty"`
-	Note    string            `json:"note,omitempty"`    // why a print job was not sent directly
+	Note    string            `json:"note,omitempty"`    // what to know before sending, such as why a print job was not sent
 	Updated fax.Millis        `json:"updated,omitempty"` // time of the last change; ignored in a request
 	// Handover is present if the draft was handed to or by a colleague. It is ignored in a request.
 	Handover *fax.Handover `json:"handover,omitempty"`

@@ -15,6 +15,7 @@ type DraftSending struct {
 	Password        string     `json:"password,omitempty"`         // for encrypted documents
 	AllowIncomplete bool       `json:"allow_incomplete,omitempty"` // as in Sending
 	AllowUnredacted bool       `json:"allow_unredacted,omitempty"` // as in Sending
+	Duplicate       bool       `json:"duplicate,omitempty"`        // confirms sending a draft whose note says that it may have been sent
 }
 
 // DraftHandover is a request to hand a draft to a colleague.
@@ -97,6 +98,8 @@ func (c *call) sendDraft() (fax.Job, error) {
 		return fax.Job{}, err
 	case q.Updated != 0 && q.Updated != d.Updated:
 		return fax.Job{}, fax.Errorf(fax.Outdated, "the draft has changed, so nothing was sent; read it again")
+	case d.MayHaveBeenSent() && !q.Duplicate:
+		return fax.Job{}, fax.Errorf(fax.Duplicate, "%s. To send it anyway, repeat the request with duplicate", d.Note)
 	case c.SendDraft == nil:
 		return fax.Job{}, fax.Errorf(fax.Unsupported, "this server cannot send drafts; submit the draft's uploads to %s/faxes", Base)
 	}

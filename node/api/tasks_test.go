@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // receive gives faxes to surgery, the oldest first.
@@ -96,4 +97,19 @@ func TestHandingOverAReply(t *testing.T) {
 	c.call(nurse, "POST /faxes/in1/actions", `{"action":"take","confirm":true}`, 204)
 	c.expect(nurse, "GET /faxes/in1/replies", "", "", 200, `{"items":[{"claimable":true}]}`)
 	c.expect(nurse, "POST /faxes/in1/claim-reply", "", "", 200, `{"id":"reply"}`)
+}
+
+func TestDraftThatMayHaveBeenSentNeedsConfirmation(t *testing.T) {
+	c := newClinic(t)
+	c.call(c.clerk, "PUT /drafts/restored", `{"to":[{"number":"0301"}]}`, 204)
+	printed := `{"to":[{"number":"0301"}],"note":"` + fax.DraftSubmitted.With().String() + `"}`
+	c.call(c.clerk, "PUT /drafts/printed", printed, 204)
+	const passed = 415 // this server lacks the web client, which sends the draft
+	c.call(c.clerk, "POST /drafts/restored/send", "", passed)
+	c.expect(c.clerk, "POST /drafts/printed/send", "", "", 409, `{"type":"urn:faxmesh:duplicate"}`)
+
+	restored := fax.At(time.Now().Add(time.Second))
+	c.Apply(ledger.SetAlarm{Source: fax.AlarmSource{Kind: fax.AlarmHistory}, ID: "a1", Text: "restored", At: restored})
+	c.expect(c.clerk, "POST /drafts/restored/send", "", "", 409, `{"type":"urn:faxmesh:duplicate"}`)
+	c.call(c.clerk, "POST /drafts/restored/send", `{"duplicate":true}`, passed)
 }

@@ -175,16 +175,13 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 	return all, s.noteLostPeriod(all)
 }
 
-var mayHaveBeenSent = fax.DeclareMessage("draft-may-be-sent",
-	"this draft may have been sent before a restore or rollback; ask the receiver before you send it")
-
 // noteLostPeriod adds a note to the drafts that were last saved before the cluster lost a part of its history.
 func (s Sending) noteLostPeriod(drafts []fax.Draft) error {
 	alarms, err := s.Ledger.Alarms() // the latest first
 	at := slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.AlarmSource == fax.AlarmSource{Kind: fax.AlarmHistory} })
 	for i, d := range drafts {
 		if at >= 0 && d.Updated < alarms[at].Raised {
-			drafts[i].Note = mayHaveBeenSent.With().String()
+			drafts[i].Note = fax.DraftRestored.With().String()
 		}
 	}
 	return err

@@ -32,7 +32,7 @@ func (s Sending) Print(ctx context.Context, p fax.PrintJob) (submitted bool, err
 	}
 	if p.Direct && p.Doubt == "" && len(p.Numbers) > 0 {
 		// The draft is saved first, because a refusal deletes the uploads. It has this note until the outcome is known.
-		d.Note = "this fax is being submitted, or the server could not confirm it; check Pending and Sent before you send it again"
+		d.Note = fax.DraftSubmitted.With().String()
 		if err := s.SaveDraft(ctx, d); err != nil {
 			return false, err
 		}

@@ -207,7 +207,7 @@ func (m *planner) fault(line int, format string, args ...any) {
 func (m *planner) item(imported *Item, index int) {
 	if imported.OptedOut {
 		if index != unmatched {
-			m.item(&Item{Line: imported.Line, FaxRoom: CardRoom()}, index)
+			m.refuse(index, imported.Line, IsFax)
 		}
 		return
 	}

@@ -45,6 +45,7 @@ func (m *planner) absent(f *File, known []int, policy SameName) {
 	}
 	delete(listed, unmatched)
 	if !f.Complete {
+		m.refuseUnlisted(f, listed)
 		m.reportRenamed(f, known, listed)
 	}
 	newEdition := len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
@@ -67,6 +68,54 @@ func (m *planner) absent(f *File, known []int, policy SameName) {
 	if names != nil {
 		fault := Faultf(end, "the file ends without %s, whose fax numbers stay in the book", strings.Join(names, ", "))
 		m.plan.Faults = append(m.plan.Faults, fault.Suggesting("; to remove them, import with ", OptionComplete, ""))
+	}
+}
+
+// refuse plans the removal of the numbers of the entry at index that an opt-out in line covers.
+func (m *planner) refuse(index, line int, covers func(fax.Reachable) bool) {
+	was, now := m.have[index], m.have[index]
+	now.Numbers = slices.DeleteFunc(slices.Clone(was.Numbers), covers)
+	c := fax.EntryChange{Was: &was, Now: &now}
+	switch err := c.Check(); {
+	case len(now.Numbers) == len(was.Numbers):
+		m.plan.Same++
+	case err != nil:
+		m.fault(line, "%q is not updated: %v", was.Called(), err)
+	default:
+		m.plan.Entries, m.plan.Changed = append(m.plan.Entries, c), m.plan.Changed+1
+		for _, r := range was.Numbers {
+			if covers(r) {
+				m.fault(line, "%q loses the fax number %s, which accepts no faxes according to the file", was.Called(), r.Number)
+			}
+		}
+	}
+}
+
+// refuseUnlisted removes the fax numbers of the rows that have opted out from the entries that f does not list, such
+// as the same contact under an earlier name. It adds those entries to listed.
+func (m *planner) refuseUnlisted(f *File, listed map[int]bool) {
+	optOuts := map[string][]*Item{} // by numberKey
+	for k, in := range f.Items {
+		for _, key := range faxKeys(&in.Entry) {
+			if in.OptedOut && len(optOuts[key]) < maxShared {
+				optOuts[key] = append(optOuts[key], &f.Items[k])
+			}
+		}
+	}
+	lineOf := func(r fax.Reachable) int {
+		for _, in := range optOuts[numberKey(r)] {
+			if shareFax(&in.Entry, &fax.Entry{Numbers: []fax.Reachable{r}}) {
+				return in.Line
+			}
+		}
+		return 0
+	}
+	covers := func(r fax.Reachable) bool { return lineOf(r) > 0 }
+	for i, e := range m.have {
+		if at := slices.IndexFunc(e.Numbers, covers); at >= 0 && !listed[i] {
+			m.refuse(i, lineOf(e.Numbers[at]), covers)
+			listed[i] = true
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -39,11 +40,22 @@ const (
 var (
 	optOutName = regexp.MustCompile(`(\bnot |nicht )?(?:opt(ed|ing)? ?out|unsubscribed?|(black|block) ?list(ed)?|blocked|gesperrt|abgemeldet|` +
 		`(werbe)?(sperre|verbot|widerspruch)|\b(do ?not|don ?t|never) ?(contact|.*fax)|no ?faxes|keine? ?fax|nicht ?faxen|` +
-		`ne ?pas ?faxer|no ?enviar ?fax|不可|禁止|拒否|\b(fax|consent|opt in).*(withdrawn|revoked|refused|declined|expired)|widerruf)`)
+		`ne ?pas ?faxer|no ?enviar ?fax|不可|禁止|拒否|\b(fax|consent|opt in).*(withdrawn|revoked|refused|declined|denied|expired)|widerruf)`)
 	optInName = regexp.MustCompile(`(\b(?:not?|nicht|keine?|ohne) (?:fax ?)?)?(?:opt(ed)? ?in|consent|permission|allow|erlaubt|einwilligung|` +
 		`fax ?ok\b|ok ?to ?fax)`)
 	fillerWords = regexp.MustCompile(`^contact |\b(yes no|no yes|ja nein|[yjnc]|has|is|flag|status|date|marketing)\b`)
 )
+
+// consentWords are the words, beside those for fax, that the heading of a consent may have.
+var consentWords = words(`opt opted in optin consent consented permission allow allowed ok to for by on file send receive
+	given granted signed received einwilligung erlaubt erteilt per zum für`)
+
+// isPlainConsent reports whether yes under the heading of an optIn column certainly means consent. Another word may
+// reverse the meaning, as in "Fax Consent Missing".
+func (h heading) isPlainConsent() bool {
+	isUnknown := func(word string) bool { return !slices.Contains(consentWords, word) && !intake.SaysFax(word) }
+	return !h.hasWord([]string{"date"}) && (optOutName.MatchString(h.phrase()) || !slices.ContainsFunc(words(h.phrase()), isUnknown))
+}
 
 // describesConsent reports whether c has the date or the notes of a consent that another of the columns gives.
 func describesConsent(c column, columns []column) bool {
@@ -75,6 +87,18 @@ func (h heading) consentField() string {
 	return ""
 }
 
+// checkConsent returns an error if c is an optIn column from which no row's consent can be read.
+func checkConsent(c column, hasValues bool) error {
+	switch {
+	case c.field != optIn:
+	case !headingOf(c.name).isPlainConsent():
+		return fmt.Errorf("the heading %.60q is not understood; change it to Fax Consent or Fax Opt Out, or remove the column", c.name)
+	case !hasValues: // an import would take every entry's number
+		return fmt.Errorf("the column %.60q is empty; write yes or no, or remove it", c.name)
+	}
+	return nil
+}
+
 // markOptOuts sets optedOut or unclear in the rows that must get no fax, and reports their count to f. An
 // empty cell gives no consent. An explicit refusal holds for every row with the same number.
 func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
@@ -82,7 +106,7 @@ func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 		if c.field != optOut && c.field != optIn || describesConsent(c, columns) {
 			continue
 		}
-		count, unanswered := 0, c.field == optIn && !slices.ContainsFunc(rows, func(row record) bool { return row.has(i) })
+		count, unusable := 0, checkConsent(c, slices.ContainsFunc(rows, func(row record) bool { return row.has(i) }))
 		refused := map[string]bool{}
 		for _, row := range rows {
 			if yes, err := YesNo(c.name, row.texts(i + 1)[i], false); err == nil && row.has(i) && yes == (c.field == optOut) {
@@ -93,9 +117,7 @@ func markOptOuts(f *intake.File, line int, columns []column, rows []record) {
 		}
 		for k, row := range rows {
 			yes, err := YesNo(c.name, row.texts(i + 1)[i], false)
-			if unanswered { // an import would take every entry's number
-				err = fmt.Errorf("the column %.60q is empty; write yes or no, or remove it", c.name)
-			}
+			err = cmp.Or(unusable, err)
 			shared := len(refused) > 0 && slices.ContainsFunc(row.faxKeys(columns), func(key string) bool { return refused[key] })
 			if err != nil {
 				rows[k].unclear = err

@@ -30,9 +30,11 @@ func TestOptOutColumns(t *testing.T) {
 		"Opt Out (Yes/No)":       {"yes", "no"},
 		"Fax not allowed":        {"yes", "no"},
 		"Fax consent withdrawn":  {"yes", "no"},
+		"Fax Consent Denied":     {"yes", "no"},
 		"Keine Einwilligung Fax": {"yes", "no"},
 		"Fax Opt Out Date":       {"yes", "no"},
 		"Einwilligung Fax":       {"no", "yes"},
+		"Consent to fax given":   {"no", "yes"},
 		"Fax OK":                 {"no", "yes"},
 		"Opt-In":                 {"no", "yes"},
 		"Fax Consent (Yes/No)":   {"no", "yes"},
@@ -95,11 +97,36 @@ func TestRowsWithoutFax(t *testing.T) {
 	}
 }
 
-func TestEmptyConsentColumnRemovesNoNumber(t *testing.T) {
+func TestUnusableConsentColumnChangesNothing(t *testing.T) {
 	have := []fax.Entry{{ID: "a", Name: "A", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0305550101"}}}}
-	f, err := Read(strings.NewReader("Name,Fax,Fax Consent\nA,0305550101,"))
-	if plan := intake.Make(have, nil, &f, nil); err != nil || len(plan.Entries) != 0 || f.Omitted != 1 {
-		t.Errorf("the import plans %+v, %v", plan, err)
+	for heading, values := range map[string][2]string{
+		"Fax Consent":                 {"", ""},
+		"Fax Consent Date":            {"", "2026-03-01"},
+		"Fax Consent Missing":         {"no", "yes"},
+		"Fax Consent Not Given":       {"no", "yes"},
+		"Fax Einwilligung verweigert": {"no", "yes"},
+	} {
+		f, err := Read(strings.NewReader("Name,Fax," + heading + "\nA,0305550101," + values[0] + "\nB,0305550102," + values[1]))
+		if plan := intake.Make(have, nil, &f, nil); err != nil || len(plan.Entries) != 0 || f.Omitted != 2 {
+			t.Errorf("%s: the import plans %+v, %v", heading, plan, err)
+		}
+	}
+}
+
+func TestOptOutHoldsForEntriesOfOtherNames(t *testing.T) {
+	refused, other := fax.Reachable{Kind: fax.FaxNumber, Number: "030 5550101"}, fax.Reachable{Kind: fax.FaxNumber, Number: "040 5550101"}
+	have := []fax.Entry{
+		{ID: "a", Name: "Old name", Numbers: []fax.Reachable{refused, other}},
+		{ID: "b", Name: "Stranger", Numbers: []fax.Reachable{other}},
+	}
+	f, err := Read(strings.NewReader("Name,Fax,Fax Opt Out\nNew name,+49 30 5550101,yes"))
+	plan := intake.Make(have, nil, &f, nil)
+	if err != nil || len(plan.Entries) != 1 || plan.Entries[0].Now.Name != "Old name" {
+		t.Fatalf("the import plans %+v, %v", plan, err)
+	}
+	numbers, warning := plan.Entries[0].Now.Numbers, plan.Faults[len(plan.Faults)-1]
+	if len(numbers) != 1 || numbers[0] != other || warning.Line != 2 || !strings.Contains(warning.Text, "accepts no faxes") {
+		t.Errorf("the entry has the numbers %v, with the warning %v", numbers, warning)
 	}
 }
 

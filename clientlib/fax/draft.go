@@ -29,6 +29,7 @@ type Draft struct {
 
 	Preparers []Preparer `msgpack:"pr,omitempty"` // the accounts that have handed the draft on
 	Contacts  []Contact  `msgpack:"ct,omitempty"` // the address book entries that the recipients follow
+	Created   Millis     `msgpack:"cr,omitempty"` // when the draft was first saved; 0 if it is unchanged since release 0.9
 }
 
 // Notes of a draft that may have been sent already.

@@ -274,13 +274,13 @@ func neededFor(c Command) int {
 	case PutComment:
 		need(Revision8, c.Comment.Withdrawn)
 	case ClaimReply:
-		need(Revision10, len(c.Draft.Contacts) > 0)
+		need(Revision10, len(c.Draft.Contacts) > 0 || c.Draft.Created != 0)
 	case HandDraft:
-		need(Revision10, len(c.Draft.Contacts) > 0)
+		need(Revision10, len(c.Draft.Contacts) > 0 || c.Draft.Created != 0)
 		need(Revision8, c.Shared || orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0)
 	case PutDraft:
-		need(Revision10, len(c.Draft.Contacts) > 0)
+		need(Revision10, len(c.Draft.Contacts) > 0 || c.Draft.Created != 0)
 		need(Revision8, orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0 || c.Replaces != 0)
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)

@@ -5,9 +5,9 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // A merge overwrites or discards only the version of a draft that the author saw. Any other
 // version is kept, if necessary under a new ID.
 
-// versionOf returns a digest of everything in a draft except its ID.
+// versionOf returns a digest of everything in a draft except its ID and the time of its creation.
 func versionOf(f fax.Draft) string {
-	f.ID = ""
+	f.ID, f.Created = "", 0
 	data, _ := marshal(f) // it has been decoded or encoded before
 	return string(digestOf(string(data)))
 }

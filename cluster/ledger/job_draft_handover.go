@@ -58,6 +58,9 @@ func (c HandDraft) apply(d *delta) (*fax.Job, error) {
 	}
 	note, copied := clip(c.Note, fax.MaxHandoverNote), draftRecord{to, c.Draft}
 	own.Draft.Updated, copied.Draft.ID = at, id
+	if d.usesRevision10() && own.Draft.Signature == "" { // whoever claims the reply gets this version, and needs the resolved names
+		own.Draft.To, own.Draft.Contacts = c.Draft.To, c.Draft.Contacts
+	}
 	own.Draft.Handover = &fax.Handover{State: fax.HandoverGiven, Colleague: to.Name, Born: to.Born, Note: note, At: at, Shared: c.Shared}
 	copied.Draft.Handover = &fax.Handover{State: fax.HandoverReceived, Colleague: from.Name, Born: from.Born, Note: note, At: at, Shared: c.Shared}
 	d.storeFaxDraft(*own)

@@ -100,6 +100,10 @@ func (c DropDraft) apply(d *delta) (*fax.Job, error) {
 
 // storeFaxDraft creates or replaces a draft.
 func (d *delta) storeFaxDraft(r draftRecord) {
+	if d.usesRevision10() {
+		old := orZero(load[draftRecord](d, inDrafts, r.key())).Draft
+		r.Draft.Created = cmp.Or(old.Created, old.Updated, r.Draft.Created, r.Draft.Updated)
+	}
 	d.refDocuments(r.documents(), 1)
 	d.dropFaxDraft(r.key())
 	d.store(inDrafts, r.key(), r)

@@ -142,13 +142,53 @@ func TestChangedContactRemovesSignature(t *testing.T) {
 
 func TestDraftFromBeforeARestoreMayHaveBeenSent(t *testing.T) {
 	d, w, _ := withBooks(t)
+	w.upgrade()
 	clerk := d.VisitOf(login(t, d, "clerk"))
 	if err := clerk.SaveDraft(t.Context(), fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "0401"}}}); err != nil {
 		t.Fatal(err)
 	}
 	saved := wantDraftTo(t, clerk, "0401")
 	w.must(ledger.SetAlarm{Source: fax.AlarmSource{Kind: fax.AlarmHistory}, ID: "a1", Text: "restored", At: saved.Updated + 1})
-	if note := wantDraftTo(t, clerk, "0401").Note; saved.Note != "" || note == "" {
-		t.Errorf("the note is %q before the restore, and %q after it", saved.Note, note)
+	if saved.MayHaveBeenSent() {
+		t.Errorf("the note is %q before the restore", saved.Note)
 	}
+	wantDoubt := func(when string, v *Visit, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if d := wantDraftTo(t, v, "0401"); !d.MayHaveBeenSent() {
+			t.Errorf("the note is %q after %s", d.Note, when)
+		}
+	}
+	other, ctx := d.VisitOf(login(t, d, "other")), t.Context()
+	unmarked := fax.Draft{ID: "draft", To: saved.To}
+	wantDoubt("the restore", clerk, nil)
+	wantDoubt("a save", clerk, clerk.SaveDraft(ctx, unmarked))
+	wantDoubt("a handover", other, clerk.HandDraft(ctx, "draft", "other", ""))
+	wantDoubt("the colleague's save", other, other.SaveDraft(ctx, unmarked))
+	wantDoubt("a recall", clerk, clerk.RecallDraft(ctx, "draft"))
+}
+
+func TestHandedDraftGoesToTheContactOfItsGiver(t *testing.T) {
+	d, _, _ := withBooks(t)
+	clerk, other, ctx := d.VisitOf(login(t, d, "clerk")), d.VisitOf(login(t, d, "other")), t.Context()
+	editEntry(t, clerk, nil, faxEntry("weber", "0401"))
+	editEntry(t, other, nil, faxEntry("weber", "0402"))
+	const extension = "0403 ext. 12"
+	if err := clerk.SaveDraft(ctx, fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "weber"}, {Number: extension}}}); err != nil {
+		t.Fatal(err)
+	}
+	if err := clerk.HandDraft(ctx, "draft", "other", ""); err != nil {
+		t.Fatal(err)
+	}
+	if handed := wantDraftTo(t, other, "0401"); handed.To[0].Name != "weber" || handed.To[1].Number != extension {
+		t.Errorf("the colleague's draft goes to %v", handed.To)
+	}
+	editEntry(t, clerk, faxEntry("weber", "0401"), faxEntry("weber", "0404"))
+	wantDraftTo(t, other, "0404")
+	if err := clerk.RecallDraft(ctx, "draft"); err != nil {
+		t.Fatal(err)
+	}
+	wantDraftTo(t, clerk, "0404")
 }

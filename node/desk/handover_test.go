@@ -151,6 +151,7 @@ func TestHandedSignatureCoversRecipientsAndCover(t *testing.T) {
 
 func TestSignedDraftNeedsNumbers(t *testing.T) {
 	f, ctx := newSignedForm(t), t.Context()
+	fillBooks(t, f.d)
 	f.order.ID, f.order.Number, f.order.Marks[1].By = "second", "Pharmacies", ""
 	if err := f.doctor.SaveDraft(ctx, draftOfOrder(f.order)); err != nil {
 		t.Fatal(err)

@@ -64,6 +64,28 @@ func (s Sending) linkContacts(ctx context.Context, a fax.Account, d, old fax.Dra
 	return d, nil
 }
 
+// resolveNames replaces each recipient that is a name in the caller's address books with its numbers. A colleague's
+// books may have a namesake.
+func (s Sending) resolveNames(ctx context.Context, recipients []fax.Recipient) (resolved []fax.Recipient, err error) {
+	for _, to := range recipients {
+		if !strings.ContainsFunc(to.Number, unicode.IsLetter) {
+			resolved = append(resolved, to)
+			continue
+		}
+		named, err := s.cfg.Books.For(s.Person).Resolve(ctx, to.Number)
+		if fax.KindOf(err) == fax.NotFound { // as for a number with an extension
+			named = []fax.Recipient{to}
+		} else if err != nil {
+			return nil, err
+		}
+		resolved = append(resolved, named...)
+	}
+	if len(resolved) > fax.MaxRecipients {
+		return nil, errTooManyInDraft()
+	}
+	return resolved, nil
+}
+
 // linkOf returns the first of the named entries that has the number of to, or else its earlier link, or nil.
 func (s Sending) linkOf(to fax.Recipient, named, earlier []fax.Contact) *fax.Contact {
 	for _, c := range named {

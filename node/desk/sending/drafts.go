@@ -42,6 +42,10 @@ func errNoDraft() error {
 	return fax.Errorf(fax.NotFound, "the draft has been sent, discarded, handed over or taken back")
 }
 
+func errTooManyInDraft() error {
+	return fax.Errorf(fax.TooLarge, "a draft can have at most %d documents and %d recipients", fax.MaxDocuments, fax.MaxRecipients)
+}
+
 func errDraftTooLarge() error {
 	return fax.Errorf(fax.TooLarge, "the draft has more than %d KiB of text; shorten the message", ledger.MaxCommand>>10)
 }
@@ -69,7 +73,7 @@ func (s Sending) saveDraft(ctx context.Context, put pages.PutFunc, d fax.Draft, 
 		return err
 	}
 	if len(d.Documents) > fax.MaxDocuments || len(d.To) > fax.MaxRecipients {
-		return fax.Errorf(fax.TooLarge, "a draft can have at most %d documents and %d recipients", fax.MaxDocuments, fax.MaxRecipients)
+		return errTooManyInDraft()
 	}
 	d.Documents, d.Preparers = slices.Clone(d.Documents), nil
 	for i := range d.Documents {

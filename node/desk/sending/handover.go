@@ -54,6 +54,9 @@ func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string
 	if give != nil {
 		to = s.standIn(named, a)
 	}
+	if d.To, err = s.resolveNames(ctx, d.To); err != nil {
+		return err
+	}
 	d, err = s.linkContacts(ctx, a, d, d) // the colleague cannot read the caller's address book
 	if err != nil {
 		return err
@@ -175,12 +178,12 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 	return all, s.noteLostPeriod(all)
 }
 
-// noteLostPeriod adds a note to the drafts that were last saved before the cluster lost a part of its history.
+// noteLostPeriod adds a note to the drafts that were created before the cluster lost a part of its history.
 func (s Sending) noteLostPeriod(drafts []fax.Draft) error {
 	alarms, err := s.Ledger.Alarms() // the latest first
 	at := slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.AlarmSource == fax.AlarmSource{Kind: fax.AlarmHistory} })
 	for i, d := range drafts {
-		if at >= 0 && d.Updated < alarms[at].Raised {
+		if at >= 0 && cmp.Or(d.Created, d.Updated) < alarms[at].Raised {
 			drafts[i].Note = fax.DraftRestored.With().String()
 		}
 	}

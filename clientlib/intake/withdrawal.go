@@ -92,29 +92,30 @@ func (m *planner) refuse(index, line int, covers func(fax.Reachable) bool) {
 }
 
 // refuseUnlisted removes the fax numbers of the rows that have opted out from the entries that f does not list, such
-// as the same contact under an earlier name. It adds those entries to listed.
+// as the same contact under an earlier name, and adds those entries to listed. A number in another notation is only
+// reported, because it may be in another country or area.
 func (m *planner) refuseUnlisted(f *File, listed map[int]bool) {
-	optOuts := map[string][]*Item{} // by numberKey
+	lines, similar := map[string]int{}, map[string]*Item{} // by digits, and by numberKey
 	for k, in := range f.Items {
-		for _, key := range faxKeys(&in.Entry) {
-			if in.OptedOut && len(optOuts[key]) < maxShared {
-				optOuts[key] = append(optOuts[key], &f.Items[k])
+		for _, r := range in.Entry.Numbers {
+			if in.OptedOut && IsFax(r) {
+				lines[fax.Digits(r.Number)], similar[numberKey(r)] = in.Line, &f.Items[k]
 			}
 		}
 	}
-	lineOf := func(r fax.Reachable) int {
-		for _, in := range optOuts[numberKey(r)] {
-			if shareFax(&in.Entry, &fax.Entry{Numbers: []fax.Reachable{r}}) {
-				return in.Line
-			}
-		}
-		return 0
-	}
-	covers := func(r fax.Reachable) bool { return lineOf(r) > 0 }
+	covers := func(r fax.Reachable) bool { return IsFax(r) && lines[fax.Digits(r.Number)] > 0 }
 	for i, e := range m.have {
-		if at := slices.IndexFunc(e.Numbers, covers); at >= 0 && !listed[i] {
-			m.refuse(i, lineOf(e.Numbers[at]), covers)
+		if listed[i] {
+			continue
+		}
+		if at := slices.IndexFunc(e.Numbers, covers); at >= 0 {
+			m.refuse(i, lines[fax.Digits(e.Numbers[at].Number)], covers)
 			listed[i] = true
+		}
+		for _, r := range e.Numbers {
+			if in := similar[numberKey(r)]; in != nil && !covers(r) && shareFax(&in.Entry, &fax.Entry{Numbers: []fax.Reachable{r}}) {
+				m.fault(in.Line, "%q keeps the fax number %s; remove it if it is the one that accepts no faxes", e.Called(), r.Number)
+			}
 		}
 	}
 }

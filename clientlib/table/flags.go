@@ -43,18 +43,24 @@ var (
 		`ne ?pas ?faxer|no ?enviar ?fax|不可|禁止|拒否|\b(fax|consent|opt in).*(withdrawn|revoked|refused|declined|denied|expired)|widerruf)`)
 	optInName = regexp.MustCompile(`(\b(?:not?|nicht|keine?|ohne) (?:fax ?)?)?(?:opt(ed)? ?in|consent|permission|allow|erlaubt|einwilligung|` +
 		`fax ?ok\b|ok ?to ?fax)`)
+	negation = regexp.MustCompile(`\b(not?|never|nicht|keine?|out|withdrawn|revoked|refused|declined|denied|expired|cancell?ed)\b|` +
+		`widerruf|aufgehoben|gesperrt|blocked|unsubscribe`)
 	fillerWords = regexp.MustCompile(`^contact |\b(yes no|no yes|ja nein|[yjnc]|has|is|flag|status|date|marketing)\b`)
 )
 
 // consentWords are the words, beside those for fax, that the heading of a consent may have.
 var consentWords = words(`opt opted in optin consent consented permission allow allowed ok to for by on file send receive
-	given granted signed received einwilligung erlaubt erteilt per zum für`)
+	given granted signed received obtained confirmed patient customer einwilligung erlaubt erteilt per zum für`)
 
-// isPlainConsent reports whether yes under the heading of an optIn column certainly means consent. Another word may
-// reverse the meaning, as in "Fax Consent Missing".
-func (h heading) isPlainConsent() bool {
+// isAmbiguous reports whether a word in the heading of an optIn or optOut column may reverse its meaning, as in
+// "Fax Consent Missing" and "Fax Opt Out Revoked".
+func (c column) isAmbiguous() bool {
+	h := headingOf(c.name)
+	if c.field == optOut {
+		return len(negation.FindAllString(h.phrase(), 2)) > 1
+	}
 	isUnknown := func(word string) bool { return !slices.Contains(consentWords, word) && !intake.SaysFax(word) }
-	return !h.hasWord([]string{"date"}) && (optOutName.MatchString(h.phrase()) || !slices.ContainsFunc(words(h.phrase()), isUnknown))
+	return h.hasWord([]string{"date"}) || !optOutName.MatchString(h.phrase()) && slices.ContainsFunc(words(h.phrase()), isUnknown)
 }
 
 // describesConsent reports whether c has the date or the notes of a consent that another of the columns gives.
@@ -87,13 +93,12 @@ func (h heading) consentField() string {
 	return ""
 }
 
-// checkConsent returns an error if c is an optIn column from which no row's consent can be read.
+// checkConsent returns an error if no row's consent can be read from the optIn or optOut column c.
 func checkConsent(c column, hasValues bool) error {
 	switch {
-	case c.field != optIn:
-	case !headingOf(c.name).isPlainConsent():
+	case c.isAmbiguous():
 		return fmt.Errorf("the heading %.60q is not understood; change it to Fax Consent or Fax Opt Out, or remove the column", c.name)
-	case !hasValues: // an import would take every entry's number
+	case c.field == optIn && !hasValues: // an import would take every entry's number
 		return fmt.Errorf("the column %.60q is empty; write yes or no, or remove it", c.name)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,7 @@ func TestOptOutColumns(t *testing.T) {
 		"Fax Opt Out Date":       {"yes", "no"},
 		"Einwilligung Fax":       {"no", "yes"},
 		"Consent to fax given":   {"no", "yes"},
+		"Patient Fax Consent":    {"no", "yes"},
 		"Fax OK":                 {"no", "yes"},
 		"Opt-In":                 {"no", "yes"},
 		"Fax Consent (Yes/No)":   {"no", "yes"},
@@ -104,6 +106,9 @@ func TestUnusableConsentColumnChangesNothing(t *testing.T) {
 		"Fax Consent Date":            {"", "2026-03-01"},
 		"Fax Consent Missing":         {"no", "yes"},
 		"Fax Consent Not Given":       {"no", "yes"},
+		"Fax Opt Out Revoked":         {"yes", "no"},
+		"Not Fax Opt Out":             {"yes", "no"},
+		"Fax Consent Not Revoked":     {"yes", "no"},
 		"Fax Einwilligung verweigert": {"no", "yes"},
 	} {
 		f, err := Read(strings.NewReader("Name,Fax," + heading + "\nA,0305550101," + values[0] + "\nB,0305550102," + values[1]))
@@ -114,19 +119,21 @@ func TestUnusableConsentColumnChangesNothing(t *testing.T) {
 }
 
 func TestOptOutHoldsForEntriesOfOtherNames(t *testing.T) {
-	refused, other := fax.Reachable{Kind: fax.FaxNumber, Number: "030 5550101"}, fax.Reachable{Kind: fax.FaxNumber, Number: "040 5550101"}
+	number := func(digits string) fax.Reachable { return fax.Reachable{Kind: fax.FaxNumber, Number: digits} }
+	hamburg := number("040 5550101")
 	have := []fax.Entry{
-		{ID: "a", Name: "Old name", Numbers: []fax.Reachable{refused, other}},
-		{ID: "b", Name: "Stranger", Numbers: []fax.Reachable{other}},
+		{ID: "a", Name: "Old name", Numbers: []fax.Reachable{number("0305550101"), hamburg}},
+		{ID: "b", Name: "Hamburg", Numbers: []fax.Reachable{hamburg}},
+		{ID: "c", Name: "Paris", Numbers: []fax.Reachable{number("+33305550101")}},
 	}
-	f, err := Read(strings.NewReader("Name,Fax,Fax Opt Out\nNew name,+49 30 5550101,yes"))
+	f, err := Read(strings.NewReader("Name,Fax,Fax Opt Out\nNew name,030 5550101,yes"))
 	plan := intake.Make(have, nil, &f, nil)
-	if err != nil || len(plan.Entries) != 1 || plan.Entries[0].Now.Name != "Old name" {
+	if err != nil || len(plan.Entries) != 1 || !slices.Equal(plan.Entries[0].Now.Numbers, []fax.Reachable{hamburg}) {
 		t.Fatalf("the import plans %+v, %v", plan, err)
 	}
-	numbers, warning := plan.Entries[0].Now.Numbers, plan.Faults[len(plan.Faults)-1]
-	if len(numbers) != 1 || numbers[0] != other || warning.Line != 2 || !strings.Contains(warning.Text, "accepts no faxes") {
-		t.Errorf("the entry has the numbers %v, with the warning %v", numbers, warning)
+	w := plan.Faults[1:] // after the count of the rows
+	if len(w) != 2 || !strings.HasPrefix(w[0].Text, `"Old name" loses`) || !strings.HasPrefix(w[1].Text, `"Paris" keeps`) {
+		t.Errorf("the warnings are %v", w)
 	}
 }
 

@@ -175,6 +175,12 @@ func TestHandedDraftGoesToTheContactOfItsGiver(t *testing.T) {
 	clerk, other, ctx := d.VisitOf(login(t, d, "clerk")), d.VisitOf(login(t, d, "other")), t.Context()
 	editEntry(t, clerk, nil, faxEntry("weber", "0401"))
 	editEntry(t, other, nil, faxEntry("weber", "0402"))
+	editEntry(t, other, nil, faxEntry("stranger", "0405"))
+	if err := clerk.SaveDraft(ctx, fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "stranger"}}}); err != nil {
+		t.Fatal(err)
+	}
+	wantKind(t, "handing over a name that only the colleague has", clerk.HandDraft(ctx, "draft", "other", ""), fax.Invalid)
+
 	const extension = "0403 ext. 12"
 	if err := clerk.SaveDraft(ctx, fax.Draft{ID: "draft", To: []fax.Recipient{{Number: "weber"}, {Number: extension}}}); err != nil {
 		t.Fatal(err)

@@ -202,8 +202,11 @@ func (r *request) handOver(draft, colleague string) (original string, err error)
 }
 
 // pinRecipients replaces the names and groups in a draft by their numbers, because a colleague has
-// other address books. If that is not possible, the colleague gets them as they were typed.
+// other address books. If that is not possible, the handover decides about each of them.
 func (r *request) pinRecipients(saved fax.Draft) error {
+	if i := slices.IndexFunc(saved.To, func(to fax.Recipient) bool { return isListToken(to.Number) }); i >= 0 {
+		return fax.Errorf(fax.Invalid, "a long list cannot be handed over: remove %q, and give your colleague its file", saved.To[i].Name)
+	}
 	var d draft
 	d.load(saved)
 	all, err := r.recipients(d)

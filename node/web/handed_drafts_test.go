@@ -52,6 +52,17 @@ func TestHandoverNamesPartialMatches(t *testing.T) {
 	}
 }
 
+func TestHandoverRefusesLongList(t *testing.T) {
+	d := handoverDesk(nil, false)
+	d.on.Draft = func(context.Context, string) (fax.Draft, error) {
+		return fax.Draft{To: []fax.Recipient{{Number: listPrefix, Name: "clinics.csv"}}}, nil
+	}
+	w := signedInAt(t, fakeLogin{d}).post("/drafts/hand", url.Values{"draft": {"d1"}, "who": {"helen"}})
+	if w.Code < http.StatusBadRequest || !strings.Contains(w.Body.String(), "clinics.csv") {
+		t.Errorf("the response is %d %s", w.Code, w.Body)
+	}
+}
+
 func TestRecallWarnsOfHeldOriginal(t *testing.T) {
 	for _, c := range []struct {
 		assigned    []string

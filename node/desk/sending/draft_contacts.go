@@ -64,8 +64,8 @@ func (s Sending) linkContacts(ctx context.Context, a fax.Account, d, old fax.Dra
 	return d, nil
 }
 
-// resolveNames replaces each recipient that is a name in the caller's address books with its numbers. A colleague's
-// books may have a namesake.
+// resolveNames replaces each recipient that is a name with its numbers in the caller's address books. It refuses an
+// unknown name, because a colleague's books may have a namesake.
 func (s Sending) resolveNames(ctx context.Context, recipients []fax.Recipient) (resolved []fax.Recipient, err error) {
 	for _, to := range recipients {
 		if !strings.ContainsFunc(to.Number, unicode.IsLetter) {
@@ -73,12 +73,17 @@ func (s Sending) resolveNames(ctx context.Context, recipients []fax.Recipient) (
 			continue
 		}
 		named, err := s.cfg.Books.For(s.Person).Resolve(ctx, to.Number)
-		if fax.KindOf(err) == fax.NotFound { // as for a number with an extension
-			named = []fax.Recipient{to}
-		} else if err != nil {
+		_, notNumber := fax.ReadNumber(to.Number)
+		switch {
+		case err == nil:
+			resolved = append(resolved, named...)
+		case fax.KindOf(err) != fax.NotFound:
 			return nil, err
+		case notNumber == nil, strings.Contains(to.Number, ":"): // a number with an extension, or the token of a group or reply
+			resolved = append(resolved, to)
+		default:
+			return nil, fax.Errorf(fax.Invalid, "%v", err)
 		}
-		resolved = append(resolved, named...)
 	}
 	if len(resolved) > fax.MaxRecipients {
 		return nil, errTooManyInDraft()

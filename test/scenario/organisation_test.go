@@ -377,7 +377,7 @@ func (o *organisation) recoverQuorum(t *testing.T) {
 		south.run(t, manualCommand(t, page, command))
 	}
 	o.recovered, o.flapping = true, nil
-	o.expect(t, "quorum recovered", "^history", "^storage south: .*run faxmeshd activate")
+	o.expect(t, "quorum recovered", "^history", "^storage south: .*run faxmeshd activate", "^backup south/sole-copy:")
 
 	south.run(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first --passphrase-file phrase"))
 	if held := south.run(t, manualCommand(t, page, "sudo faxmeshd review")); !strings.Contains(held, "letter.txt") {

@@ -76,6 +76,7 @@ func TestNextRound(t *testing.T) {
 func TestRepairRetriesSoon(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.start(t, 2, "north")
+		synctest.Wait() // or its first round could reach south before that is full
 		doc, _, err := w.nodes["north"].Put(t.Context(), strings.NewReader("a page"))
 		if err != nil {
 			t.Fatal(err)

@@ -26,8 +26,9 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// A marker is "xyzzy" and the name of a kind of content. The kind "pages" stands for any image or document.
-var marker = regexp.MustCompile(`(?i)xyzzy([a-z]+)`)
+// A marker is "xyzzyqzx" and the name of a kind of content. The kind "pages" stands for any image or document.
+// A shorter prefix turns up by chance in the random tokens of the pages.
+var marker = regexp.MustCompile(`(?i)xyzzyqzx([a-z]+)`)
 
 // A reader is an account, or a place to which the node writes. It must get the kinds of content in sees, and no others.
 // Nobody gets the comments "withdrawn" and "undone", a destination's "error" page, or the "cover" other than as pages.
@@ -68,44 +69,44 @@ var (
 // day is the work of the department psychiatry, as requests to the API. BATCH is a received fax of three pages, STRAY and
 // MEMO are others, and FAILED is an outgoing fax. "ACT FAX" is an action, and PREVIOUS the comment before it.
 var day = []struct{ who, request, body string }{
-	{"clerk", "PUT /faxes/BATCH/title", `{"title":"Okonkwo xyzzytitle"}`},
-	{"clerk", "PUT /faxes/BATCH/labels", `{"labels":["xyzzylabel"]}`},
+	{"clerk", "PUT /faxes/BATCH/title", `{"title":"Okonkwo xyzzyqzxtitle"}`},
+	{"clerk", "PUT /faxes/BATCH/labels", `{"labels":["xyzzyqzxlabel"]}`},
 	{"clerk", "PATCH /faxes/BATCH/rotation", `{"pages":[2],"degrees":180}`},
-	{"clerk", "POST /faxes/BATCH/comments", `{"text":"Okonkwo xyzzycomment"}`},
-	{"nurse", "POST /faxes/FAILED/comments", `{"text":"xyzzycomment"}`},
-	{"nurse", "ACT BATCH", `{"action":"note","text":"Okonkwo xyzzywithdrawn"}`},
+	{"clerk", "POST /faxes/BATCH/comments", `{"text":"Okonkwo xyzzyqzxcomment"}`},
+	{"nurse", "POST /faxes/FAILED/comments", `{"text":"xyzzyqzxcomment"}`},
+	{"nurse", "ACT BATCH", `{"action":"note","text":"Okonkwo xyzzyqzxwithdrawn"}`},
 	{"nurse", "ACT BATCH", `{"action":"retract","comment":"PREVIOUS"}`},
-	{"nurse", "ACT BATCH", `{"action":"take","text":"Okonkwo xyzzyundone"}`},
+	{"nurse", "ACT BATCH", `{"action":"take","text":"Okonkwo xyzzyqzxundone"}`},
 	{"nurse", "ACT BATCH", `{"action":"undo"}`},
-	{"clerk", "ACT BATCH", `{"action":"urgent","text":"xyzzycomment"}`},
+	{"clerk", "ACT BATCH", `{"action":"urgent","text":"xyzzyqzxcomment"}`},
 	{"clerk", "ACT BATCH", `{"action":"not-urgent"}`},
 	{"clerk", "ACT BATCH", `{"action":"take"}`},
-	{"clerk", "ACT BATCH", `{"action":"put-aside","until":TOMORROW,"text":"xyzzycomment"}`},
+	{"clerk", "ACT BATCH", `{"action":"put-aside","until":TOMORROW,"text":"xyzzyqzxcomment"}`},
 	{"clerk", "ACT BATCH", `{"action":"resume"}`},
 	{"clerk", "ACT BATCH", `{"action":"release"}`},
-	{"clerk", "ACT BATCH", `{"action":"copy-pages","parts":[{"id":"PART","pages":[1,2],"title":"xyzzypart"}]}`},
-	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"refuse","fields":{"Name":"xyzzyvalue"}}]}`},
-	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzymisfiled"}}],"confirm":true}`},
-	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyvalue"}}],"confirm":true}`},
+	{"clerk", "ACT BATCH", `{"action":"copy-pages","parts":[{"id":"PART","pages":[1,2],"title":"xyzzyqzxpart"}]}`},
+	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"refuse","fields":{"Name":"xyzzyqzxvalue"}}]}`},
+	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyqzxmisfiled"}}],"confirm":true}`},
+	{"clerk", "POST /faxes/PART/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyqzxvalue"}}],"confirm":true}`},
 	{"clerk", "POST /faxes/PART/resend", `{"to":"0399"}`},
-	{"clerk", "POST /faxes/MEMO/filings", `{"papers":[{"destination":"broken","fields":{"Name":"xyzzyvalue"}}]}`},
+	{"clerk", "POST /faxes/MEMO/filings", `{"papers":[{"destination":"broken","fields":{"Name":"xyzzyqzxvalue"}}]}`},
 	{"clerk", "ACT MEMO", `{"action":"cancel-filing"}`},
 	{"clerk", "ACT MEMO", `{"action":"split","parts":[{"id":"PARTb","pages":[1]},{"id":"PARTc","pages":[2]}]}`},
-	{"clerk", "POST /faxes/PARTb/filings", `{"papers":[{"destination":"broken","fields":{"Name":"xyzzyvalue"}}],"confirm":true}`},
-	{"clerk", "ACT PARTc", `{"action":"junk","text":"xyzzycomment"}`},
+	{"clerk", "POST /faxes/PARTb/filings", `{"papers":[{"destination":"broken","fields":{"Name":"xyzzyqzxvalue"}}],"confirm":true}`},
+	{"clerk", "ACT PARTc", `{"action":"junk","text":"xyzzyqzxcomment"}`},
 	{"clerk", "ACT PARTc", `{"action":"reopen"}`},
 	{"clerk", "ACT PARTc", `{"action":"take"}`},
 	{"clerk", "ACT PARTc", `{"action":"trash"}`},
-	{"clerk", "ACT BATCH", `{"action":"send","accounts":["surgeon"],"text":"xyzzycomment"}`},
-	{"surgeon", "ACT BATCH", `{"action":"reply","text":"xyzzycomment"}`},
-	{"clerk", "ACT BATCH", `{"action":"ask","accounts":["surgeon"],"text":"xyzzycomment"}`},
-	{"surgeon", "ACT BATCH", `{"action":"answer","text":"xyzzycomment"}`},
+	{"clerk", "ACT BATCH", `{"action":"send","accounts":["surgeon"],"text":"xyzzyqzxcomment"}`},
+	{"surgeon", "ACT BATCH", `{"action":"reply","text":"xyzzyqzxcomment"}`},
+	{"clerk", "ACT BATCH", `{"action":"ask","accounts":["surgeon"],"text":"xyzzyqzxcomment"}`},
+	{"surgeon", "ACT BATCH", `{"action":"answer","text":"xyzzyqzxcomment"}`},
 	{"clerk", "ACT BATCH", `{"action":"hand-over","accounts":["nurse"],"parts":[{"id":"PARTd","pages":[3]}]}`},
 	{"nurse", "POST /faxes/BATCH/withdraw", `{"accounts":["surgeon"]}`},
 	{"surgeon", "ACT STRAY", `{"action":"pass-on","departments":["psychiatry"]}`},
-	{"clerk", "ACT STRAY", `{"action":"done","text":"xyzzycomment"}`},
-	{"clerk", "POST /faxes/STRAY/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyvalue"}}]}`},
-	{"clerk", "PUT /drafts/draft-1", `{"to":[{"number":"0302"}],"fields":{"subject":"Okonkwo xyzzydraft"}}`},
+	{"clerk", "ACT STRAY", `{"action":"done","text":"xyzzyqzxcomment"}`},
+	{"clerk", "POST /faxes/STRAY/filings", `{"papers":[{"destination":"archive","fields":{"Name":"xyzzyqzxvalue"}}]}`},
+	{"clerk", "PUT /drafts/draft-1", `{"to":[{"number":"0302"}],"fields":{"subject":"Okonkwo xyzzyqzxdraft"}}`},
 }
 
 // unreached lists the GET routes that have nothing to show after the day. Any other must succeed for somebody.
@@ -137,7 +138,7 @@ func TestContentReachesOnlyItsReaders(t *testing.T) {
 		withMail(nil).alter(name, c)
 		c.Cluster.Logger = slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelDebug}))
 		c.Reading = Reading{On: true, Simulated: func(context.Context, modem.Page) (fax.PageReading, error) {
-			return fax.PageReading{Words: []fax.PageWord{{Text: patient}, {Text: "xyzzytext"}}}, nil
+			return fax.PageReading{Words: []fax.PageWord{{Text: patient}, {Text: "xyzzyqzxtext"}}}, nil
 		}}
 	}
 	seats := desk.Seating{Visitors: &desk.Visitors{Most: 5, MostNear: 5, PerMinute: 5, Grace: time.Minute}}
@@ -197,7 +198,7 @@ func (w *ward) judge() {
 
 // Write receives the node's log, which must not have the words of a search either.
 func (w *ward) Write(line []byte) (int, error) {
-	w.note("log", string(line), strings.ReplaceAll(string(line), patient, "xyzzysearch"))
+	w.note("log", string(line), strings.ReplaceAll(string(line), patient, "xyzzyqzxsearch"))
 	return len(line), nil
 }
 
@@ -207,9 +208,9 @@ func (w *ward) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	switch path := r.URL.Path; {
 	case path == "/archive":
 	case path == "/refuse":
-		http.Error(out, "No open case for xyzzyrefusal", http.StatusUnprocessableEntity)
+		http.Error(out, "No open case for xyzzyqzxrefusal", http.StatusUnprocessableEntity)
 	case path == "/broken" || !w.open.Load():
-		http.Error(out, "Cannot store xyzzyerror", http.StatusServiceUnavailable)
+		http.Error(out, "Cannot store xyzzyqzxerror", http.StatusServiceUnavailable)
 	default:
 		w.note(path, "a request", string(body))
 	}
@@ -257,9 +258,9 @@ func (w *ward) setUp(receiver string) {
 	for _, f := range [][3]string{{"LETTER", "nurse", "0102"}, {"FAILED", "clerk", "0398"}} {
 		order := fax.Order{
 			Number: f[2],
-			Title:  patient + " xyzzysubject",
-			Labels: []string{"xyzzybilling"},
-			Cover:  &fax.Cover{Subject: "xyzzycover", Comments: "xyzzycover"},
+			Title:  patient + " xyzzyqzxsubject",
+			Labels: []string{"xyzzyqzxbilling"},
+			Cover:  &fax.Cover{Subject: "xyzzyqzxcover", Comments: "xyzzyqzxcover"},
 			Effort: &fax.Effort{Tries: 1},
 		}
 		c := w.login("north", f[1])
@@ -388,7 +389,7 @@ func (r reader) seesFaxes() bool { return strings.Contains(r.sees, "pages") }
 func (w *ward) noteResponse(a reader, source string, response []byte) {
 	w.note(a.name, source, string(response))
 	if content.Match(response) && !withoutFax.MatchString(strings.Replace(source, api.Base, "", 1)) {
-		w.note(a.name, source, "xyzzypages")
+		w.note(a.name, source, "xyzzyqzxpages")
 	}
 }
 
@@ -419,7 +420,7 @@ func (w *ward) command(a reader) {
 	} else {
 		must(c.client.LoginByToken(ctx, c.token))(w.t)
 	}
-	for _, word := range []string{"xyzzywithdrawn", "xyzzyundone"} {
+	for _, word := range []string{"xyzzyqzxwithdrawn", "xyzzyqzxundone"} {
 		found, _ := c.client.SearchFaxes(ctx, fax.Query{Words: word}) // some may not search
 		w.note(a.name, "the search index", strings.Repeat(word+" ", len(found)))
 	}
